@@ -144,6 +144,7 @@ def _write(path: Path, text: str) -> None:
         if "```python" in path.read_text("utf-8") and name not in ("README", *TUTORIALS)
     ],
 )
+@pytest.mark.extended
 def test_python_examples_run(name, examples):
     names: dict = {"fowtio": fowtio}
     for kind, _, text in BLOCK.findall(PAGES[name].read_text(encoding="utf-8")):
@@ -277,6 +278,7 @@ def test_demo_runs(examples, cli):
     "name",
     [pytest.param(n, marks=pytest.mark.slow if n in SLOW_EXAMPLES else ()) for n in FUNCTIONS],
 )
+@pytest.mark.extended
 def test_example_of_function_runs(name, examples):
     """Examples that need OpenFAST, the reader's file or minutes are marked SKIP, and compiled."""
     found = doctest.DocTestParser().get_examples(getattr(fowtio, name).__doc__)

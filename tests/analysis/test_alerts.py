@@ -54,6 +54,7 @@ def test_a_state_with_an_error_has_no_statistics(cli, trial, tmp_path):
     assert not (tmp_path / "out").exists()
 
 
+@pytest.mark.extended
 def test_unstable_models_are_not_exported(trial, tmp_path):
     study = trial()
     hydrodyn = study.parent / "input" / "HydroDyn.dat"

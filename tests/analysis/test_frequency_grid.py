@@ -53,6 +53,7 @@ def tlp():
         ),
     ],
 )
+@pytest.mark.extended
 def test_four_times_the_frequencies(study, names):
     settings = replace(DEFAULT, realisations=16)  # the same records on both grids
     table = BENCHMARK["changes"](*bundled(study, *names.split()), settings, realisations=False)

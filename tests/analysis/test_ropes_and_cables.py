@@ -105,6 +105,7 @@ def test_lines_in_a_current_have_the_mean_offset_of_the_waves_in_either_directio
     assert np.sqrt(np.trapezoid(along[1, -1], item.omega)) == pytest.approx(std, rel=0.02)
 
 
+@pytest.mark.extended
 def test_run_checks_a_cable_against_its_limits(deck, cli, tmp_path):
     """The hang-off carries 140 m of cable with 170 N/m, and the sag bend has a radius near 15 m."""
     types = "cable 0.15 35.5 5e8 -1 2e4 1.2 1 0 0\nbuoy 0.3 60 5e8 -1 2e4 1.2 1 0 0\n"

@@ -551,6 +551,7 @@ class TestReport:
 
 
 @needs_chromium
+@pytest.mark.extended
 def test_report_in_a_browser(folder, loads, tmp_path):
     """It fits every width, and charts give the model's numbers under the pointer and on other
     axes.

@@ -228,6 +228,7 @@ print(function.tabulated_integrals.sum())
 """
 
 
+@pytest.mark.extended
 def test_processes_share_an_empty_or_a_damaged_cache(tmp_path):
     """Several processes build the table of the Green function at once, and a damaged one is
     replaced.

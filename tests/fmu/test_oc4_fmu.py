@@ -115,6 +115,7 @@ def test_other_studies(oc4_folder, tmp_path, study):
     assert findings[-1].passed is None  # the load case, which needs the internal sea
 
 
+@pytest.mark.extended
 def test_a_rigid_tower(oc4, tmp_path):
     """Six degrees of freedom: the same fits, one state pair less, and the same responses as the
     model of six.

@@ -31,6 +31,7 @@ def test_among_other_seas(floater, assert_same, features):
 
 @pytest.mark.parametrize("name", ["oc4_deepcwind", "mit_tlp"])
 @pytest.mark.parametrize("features", ["waves", "parked+current"])
+@pytest.mark.extended
 def test_among_other_winds_and_currents(floater, assert_same, name, features):
     deck, case = floater(name), load_case(features)
     others = (

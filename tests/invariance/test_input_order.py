@@ -43,6 +43,7 @@ def test_order_of_map_lines(floater, assert_same, lines):
 
 @LINE_MODELS
 @LAYOUTS
+@pytest.mark.extended
 def test_order_of_moordyn_lines(floater, assert_same, layout, lines):
     deck, case = with_moordyn(floater(), layout), load_case("parked", LineDynamics=lines)
     expected = renumber_lines(deck.run(case), reverse_lines(deck, "MoorDyn.dat"))
@@ -53,6 +54,7 @@ def test_order_of_moordyn_lines(floater, assert_same, layout, lines):
 @pytest.mark.parametrize(
     ("layout", "line"), [("plain", 2), ("clump_weight", 2), ("clump_weight", 4)]
 )
+@pytest.mark.extended
 def test_order_of_line_ends(floater, assert_same, layout, line, lines):
     deck, case = with_moordyn(floater(), layout), load_case("parked", LineDynamics=lines)
     expected, ends = deck.run(case), ["AttachA", "AttachB"]

@@ -61,6 +61,7 @@ def test_third_of_a_turn(floater, assert_same, features):
         pytest.param("operating", "mit_tlp", marks=pytest.mark.extended),
     ],
 )
+@pytest.mark.extended
 def test_quarter_turn(floater, assert_same, name, features):
     """With four-fold symmetry, x becomes y and y becomes -x, including DEL and extremes."""
     deck, case = floater(name), load_case(features)
@@ -71,6 +72,7 @@ def test_quarter_turn(floater, assert_same, name, features):
 
 
 @pytest.mark.parametrize("degrees", [-150, 45, 180])
+@pytest.mark.extended
 def test_spar_rotated_with_its_moorings(floater, assert_same, degrees):
     """The hull is axisymmetric, so any angle is a symmetry."""
     deck, case = floater("oc3_spar"), load_case("parked+current+dynamic_mooring")
@@ -101,6 +103,7 @@ MIRRORED_LINES = {
     [("oc4_deepcwind", features) for features in WITHOUT_WIND]
     + [(name, "current+spreading+dynamic_mooring") for name in MIRRORED_LINES],
 )
+@pytest.mark.extended
 def test_mirroring(floater, assert_same, name, features):
     """The mirror plane is y = 0. There is no wind, because a rotor is not its own mirror image."""
     deck, case = floater(name), load_case(features)

@@ -99,6 +99,7 @@ def test_a_missing_qtf_is_named_in_terminal_and_report(cli, deck, tmp_path):
 
 
 @pytest.mark.parametrize(("state", "expected"), [("low", True), ("storm", False)])
+@needs_rosco
 def test_dynamic_inflow_in_discrete_time_gives_a_warning(cli, tmp_path, state, expected):
     study = case_folder("oc4_deepcwind").parent / "scorecard" / "semi_5mw" / "study.fowt"
     done = cli("openfast", study, "--state", state, "--input-only", "-o", tmp_path)

@@ -84,6 +84,7 @@ def model():
         pytest.param("barge", {}, marks=pytest.mark.slow),
     ],
 )
+@pytest.mark.extended
 def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, changes):
     model = design_model(name, **changes)
     designs = DESIGNS + [0, 0, 0, 0, 40 * (name == "sardinia")]

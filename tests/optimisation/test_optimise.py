@@ -246,6 +246,7 @@ def test_stages_build_on_each_other(run_once):
     assert cost == result.reference.value("cost")
 
 
+@pytest.mark.extended
 def test_a_stopped_run_goes_on_to_the_same_result(run_once, tuscany, tmp_path, monkeypatch):
     _, whole = run_once
     saves = []
@@ -301,6 +302,7 @@ def test_a_history_of_another_study_is_refused(run_once, tuscany):
         optimise_study(other, folder)
 
 
+@pytest.mark.extended
 def test_a_full_disk_leaves_the_history_whole(run_once, tuscany, tmp_path, monkeypatch):
     written_whole = history.write_dataset
     calls = []
@@ -345,6 +347,7 @@ def test_a_dask_cluster_gives_the_same_to_the_bit(tuscany):
         assert_workers_change_nothing(tuscany, mapper)
 
 
+@pytest.mark.extended
 def test_a_cluster_that_is_not_there_is_said():
     pytest.importorskip("dask.distributed")
     with (
@@ -396,6 +399,7 @@ def test_a_line_that_is_not_varied_keeps_the_stiffness_of_the_reference():
 # --- against the source thesis --------------------------------------------------------------------
 
 
+@pytest.mark.extended
 def test_published_designs_of_both_sites():
     """Mean pitch and cost of tables 31 to 38: pitch depends on thrust, hydrostatics and ballast,
     cost on inferred walls.

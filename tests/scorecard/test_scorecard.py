@@ -210,5 +210,6 @@ def test_the_alert_of_an_idling_rotor_at_rest_agrees_with_openfast(floater):
 
 
 @pytest.mark.parametrize(("name", "expected"), [("low", True), ("high", False)])
+@pytest.mark.extended
 def test_the_turbulent_wake_state_is_reported_at_low_wind_speed(name, expected):
     assert ("turbulent_wake" in alert_codes("semi_22mw", name)[0]) == expected
