@@ -82,7 +82,7 @@ def fatigue_document(study: FatigueStudy) -> Document:
 
 
 def _input_files(study: FatigueStudy) -> list[Path]:
-    """Return the files of the model, the site and the hindcast; a table is in the workbook."""
+    """Return the files of the model, the site and the hindcast, but no table of load cases."""
     own = study.site, study.hindcast and study.hindcast.record
     return [*input_files(study.loads.model), *(x.path for x in own if x and x.path.is_file())]
 
