@@ -95,6 +95,9 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
     if deck is None and (elastodyn := source.study.parts.elastodyn):
         entries = account("elastodyn", elastodyn, record)
     entries += tuple(e for e in _of_linearised_decks(source, record) if e not in entries)
+    if controller := source.study.parts.controller:
+        kept = (entry for entry in entries if entry.module != "rosco")
+        entries = (*kept, *account("rosco", controller, record))
     if mooring is None:
         return entries
     kept = (entry for entry in entries if entry.module not in ("map", "moordyn", "feamooring"))

@@ -17,7 +17,9 @@ from fowtio.files.registry import recognise
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.read import HYDRO_FORMATS
 from fowtio.formats.hydro.wamit import WAMIT_RADIATION
+from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.edit import relative_path
+from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.output import OPENFAST_OUT
 from fowtio.study.case import STUDY_FILE, LinearisationEntry, Study
 from fowtio.study.from_deck import TURBULENCE, find_linearisations, linearisation_rows, paths_below
@@ -57,6 +59,9 @@ def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, l
     if (needed := missing()).keys() & {"EDFile", "TowerHt", "NLin"}:
         found["elastodyn"] = _chosen("EDFile", formats, (ELASTODYN,), notes)
         needed = missing()
+    in_wind = [entry.files[0] for entry in entries if entry.wind_speed > 0]
+    if in_wind and all(map(has_free_generator, in_wind)):
+        found["controller"] = _chosen("ControllerFile", formats, (DISCON,), notes)
     values = {k: relative_path(v, path.parent) for k, v in (found | {"hydro": hydro}).items() if v}
     write_file(path, _text(location.resolve().name, values, entries, needed, path.parent))
     notes.append("all load cases have Hs 2 m and Tp 8 s; change them")

@@ -28,6 +28,7 @@ from model.aeroelastic.channels import CYCLIC_ROWS, OTHER_BLADES, TurbineChannel
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.describe import brief_repr
 from model.drag.elements import steady_drag
+from model.dynamics.dofs import reindex
 from model.dynamics.excitation import Excitation, input_spectra
 from model.dynamics.force import ConstantMatrices, widen
 from model.dynamics.settings import Settings
@@ -193,7 +194,8 @@ class OperatingPoint:
         wind, system = self.controlled.in_wind, self.system
         if system.aeroelastic is not None or system.rotor is None:
             return wind
-        factor = system.rotor.nacelle.axial_wind(system.dofs, self.mean.offset)
+        linearised = reindex(self.turbine.point, self.turbine.dofs, system.dofs)
+        factor = system.rotor.nacelle.axial_wind(system.dofs, self.mean.offset - linearised)
         return replace(wind, speed=factor * wind.speed, wind_factor=factor)
 
     def excitation(

@@ -15,27 +15,36 @@ from fowtio.report.quantities import dof_label
 from model.aeroelastic.kinematics import ROTOR_DOFS
 from model.aeroelastic.stability import blade_damping
 from model.conventions import PLATFORM_DOFS
+from model.dynamics.equilibrium import static_terms
 from model.dynamics.modes import leading_dof
+from model.mooring.quasi_static import QuasiStaticMooring
 from model.rotor.response import THRUST
 
+GROSS_IMBALANCE = 0.05  # of the buoyancy; the turbine is 4 to 15 % of a floater's weight
 
-@check("lowest_wind", "balance", WARNING, "Check whether a mass is missing or counted twice.")
+
+@check("point", "balance", WARNING, "Check whether a mass is missing or counted twice.")
 def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Weight and moorings against the buoyancy at rest; 1 % is within what ballast adjusts."""
-    hydro, dofs = point.system.hydro, point.system.dofs
-    if "heave" not in dofs or not hydro.volume or hydro.hydrostatic_stiffness is None:
+    system, hydro = point.system, point.system.hydro
+    if "heave" not in system.dofs or "heave" in system.constrained or not hydro.volume:
         return
-    if "heave" in point.system.constrained:
-        return
-    rise = point.mean.offset[dofs.index("heave")]
-    stiffness = point.mean.stiffness[dofs.index("heave"), dofs.index("heave")]
-    fraction = rise * stiffness / (hydro.density * hydro.gravity * hydro.volume)
-    tendons = stiffness > 2 * hydro.hydrostatic_stiffness[2, 2]  # which take up more
-    if abs(fraction) > (0.03 if tendons else 0.01):
-        direction = "rises" if rise > 0 else "sinks"
+    # The platform is put at rest, because its mean heave includes the set-down by the moorings.
+    heave, offset = system.dofs.index("heave"), point.mean.offset.copy()
+    offset[system.platform] = 0.0
+    forces = [system.constant, *system.user_forces]
+    if system.mooring is not None:
+        forces.append(QuasiStaticMooring(system.mooring))
+    loads, stiffness = static_terms(forces, system.dofs, offset[None])
+    fraction = loads[:, 0, heave].sum() / (hydro.density * hydro.gravity * hydro.volume)
+    tendons = stiffness[0, heave, heave] > 2 * np.asarray(hydro.hydrostatic_stiffness)[2, 2]
+    allowance = 3 if tendons else 1  # tendons take up an imbalance with little motion
+    if abs(fraction) > 0.01 * allowance:
+        direction = "rises" if fraction > 0 else "sinks"
         yield (
-            f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.1f} %:"
-            f" the floater {direction} by {abs(rise):.2f} m."
+            ERROR if abs(fraction) > GROSS_IMBALANCE * allowance else WARNING,
+            f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.0f} %,"
+            f" so the floater {direction}.",
         )
 
 

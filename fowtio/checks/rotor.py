@@ -6,9 +6,10 @@ from collections.abc import Iterator
 
 import numpy as np
 
-from fowtio.alerts import WARNING
+from fowtio.alerts import INFO, WARNING
 from fowtio.analysis.model import Model
-from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.operating_point import OperatingPoint, turbine_model
+from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.checks.registry import Finding, check
 
 _SIMULATE = "Simulate the load case in the time domain (fowtio openfast)."
@@ -26,6 +27,26 @@ def _blade_length(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             f"The blade ends {aerodynamic:.4g} m from the rotor apex in AeroDyn, but "
             f"{structural:.4g} m in ElastoDyn."
         )
+
+
+@check(
+    "point",
+    "open_loop",
+    WARNING,
+    "For a closed loop, linearise with a free generator and name the controller (ControllerFile).",
+)
+def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """In turbulence, a controller changes the variation of the thrust by tens of per cent."""
+    if not isinstance(turbine_model(model, point.operation), TabulatedTurbine):
+        return
+    held = "Rotor speed and blade pitch are held at the values of the turbine's matrices"
+    if point.wind is not None and point.turbine.rotor_speed:
+        yield (
+            f"{held}. In turbulent wind, a controller changes the variation of thrust, surge, "
+            "pitch and tower moments by tens of per cent."
+        )
+    elif point.turbine.rotor_speed:
+        yield INFO, f"{held}.", ""
 
 
 @check("point", "turbulent_wake", WARNING, _SIMULATE)

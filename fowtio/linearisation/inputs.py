@@ -117,7 +117,8 @@ def linearisable(folder: Path, deck: Deck, overrides: Mapping[str, str]) -> RunI
         run.set(AERO, {"Wake_Mod": min(run[AERO].integer("Wake_Mod"), 1)})
     blades = range(1, deck.elastodyn.structure.rotor.blades + 1)
     kinds = ("BldPitch", "OoPDefl", "IPDefl", "RootMxb", "RootMyb")
-    channels = [*STRUCTURAL_CHANNELS, "RotTorq", *(f"{kind}{b}" for kind in kinds for b in blades)]
+    channels = [*STRUCTURAL_CHANNELS, "RotThrust", "RotTorq"]
+    channels += [f"{kind}{b}" for kind in kinds for b in blades]
     texts[ED] = set_channels(texts[ED], list(dict.fromkeys(channels)))
     return run
 

@@ -11,21 +11,20 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert, counted
-from fowtio.analysis.turbine.lin_files import SPEED_TOLERANCE, WIND_TOLERANCE
-from fowtio.analysis.turbine.linearised import deck_second_order
+from fowtio.analysis.turbine.lin_deck import deck_second_order
+from fowtio.analysis.turbine.lin_files import SPEED_TOLERANCE, WIND_TOLERANCE, has_euler_angles
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.fast7 import read_records
 from fowtio.formats.text import find_paths
 from fowtio.progress import entry_point, log
 from fowtio.report.quantities import dof_label
 from fowtio.results.report.campbell import Campbell, condition_label, tracked
-from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.linearisation import mbc as transformation
 from model.linearisation.load_inputs import LoadInputs
 from model.linearisation.modes import STANDSTILL, NamedModes, state_space_modes
 from model.linearisation.state_space import Linearisation
-from model.linearisation.turbine import SecondOrder, in_model_axes, second_order, with_mass
+from model.linearisation.turbine import SecondOrder, in_model_axes, second_order
 
 _MODULE_FILE = re.compile(r"(\.\d+)\.[A-Za-z]\w*\.lin$")  # of LinOutMod, such as main.1.ED.lin
 _MAX_HARMONIC = 0.06  # remains of 3P if one of two azimuths is a time step (2°) late
@@ -219,14 +218,14 @@ def _second_order(
         except (FowtioError, ValueError) as error:
             reason = str(error)
     if "M" in records[0].jacobians:
-        loaded = [with_mass(record, record.jacobians["M"]) for record in records]
-        return second_order(loaded, np.zeros(3), blades), "the file"
+        mass = transformation.mean_mass(records, [r.jacobians["M"] for r in records], blades)
+        return second_order(mean, mass), "the file"
     positions, rates = transformation.state_pairs(mean)
     elastodyn = all(mean.state_dof[k] for k in positions)
-    if elastodyn and mean.state_dof[:6] == PLATFORM_DOFS and LoadInputs(records[0]).complete:
-        mean = in_model_axes(mean, "SeaState" in mean.modules)
-        loaded = [with_mass(mean, np.linalg.inv(LoadInputs(mean).inverse_mass))]
-        return second_order(loaded, np.zeros(3), blades), "the load inputs"
+    if elastodyn and LoadInputs(records[0]).complete:
+        mean = in_model_axes(mean, has_euler_angles(mean))
+        mass = np.linalg.inv(LoadInputs(mean).inverse_mass)
+        return second_order(transformation.quasi_static(mean), mass), "the load inputs"
     keys = transformation.state_keys(mean)
     accelerations = transformation.quasi_static(mean).A[rates]
     return SecondOrder(

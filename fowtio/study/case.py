@@ -166,12 +166,17 @@ class LinearisationEntry:
     wind_speed: float = entry("WindSpeed", number("m/s"), "wind speed at hub height; 0: parked")
     files: tuple[Path, ...] = entry("LinFiles", FILES, "linearisation files of all azimuths")
     deck: Path | None = entry("LinDeck", FILE, "deck that made them, if it is available", None)
-    mass: str = entry("MassMatrix", _MASS, "source of the mass matrix", "auto")
+    mass: str = entry(
+        "MassMatrix", _MASS, "deck: from ElastoDyn, even if the files give it", "auto"
+    )
     contents: str = entry(
         "Contents", _CONTENTS, "without LinDeck: turbine alone, dry floater or whole system", "auto"
     )
     damping: np.ndarray | None = entry(
         "LinDamping", MATRIX, "without LinDeck: AddBLin of the linearised model; -: detected", None
+    )
+    thrust: float | None = entry(
+        "Thrust", number("N"), "mean aerodynamic thrust; -: from the outputs of the files", None
     )
     line: int = 0
 
@@ -231,7 +236,7 @@ class Options:
     inflow: str = entry(
         "Inflow",
         _INFLOW,
-        "in closed loop: dynamic inflow or equilibrium wake; deck: as in AeroDyn",
+        "in closed loop: dynamic inflow or equilibrium wake; deck: as in AeroDyn, or else dynamic",
         "deck",
     )
     wind_class: str = entry(
@@ -346,7 +351,9 @@ class Study:
         speeds = {e.wind_speed for e in self.linearisations}
         if self.turbine is not None:
             speeds |= set(self.turbine.table.wind_speed.tolist())
-        elif _free_generator(self.linearisations) and _can_operate(self.deck):
+        elif _free_generator(self.linearisations) and _can_operate(
+            self.deck, self.parts.controller
+        ):
             return ()
         return tuple(sorted(s for s in speeds if s > 0))
 
@@ -462,6 +469,9 @@ def load(path: str | Path) -> Study:
     elif contents["turbine"] is not None:
         text = "TurbineFile and RotorTable both give the turbine in wind; name one of them"
         contents.problem("path", text)
+    if contents["controller"] and (rotor or contents["turbine"]):
+        text = "ControllerFile would have no effect beside RotorTable or TurbineFile; remove one"
+        contents.problem("controller", text)
     contents.raise_problems()
     return contents.make(
         Study,
@@ -523,10 +533,10 @@ def _check_references(contents: Contents, cases: Sequence[str]) -> None:
             contents.problem("references", text, row["line"])
 
 
-def _can_operate(deck: Path | None) -> bool:
-    """Whether a deck gives the turbine in wind by its own controller, or at a fixed speed."""
+def _can_operate(deck: Path | None, controller: Path | None) -> bool:
+    """Whether a deck gives the turbine in any wind, with a controller or at a fixed speed."""
     try:
-        return deck is not None and read_deck(deck).can_operate
+        return deck is not None and (controller is not None or read_deck(deck).can_operate)
     except FormatError:
         return True  # `build` reports the error of the deck, which the load cases must not hide
 
@@ -546,13 +556,10 @@ def _check_wind_speeds(
     speeds = [row["wind_speed"] for row in contents["linearisations"] if row["wind_speed"] > 0]
     table = contents["turbine"].table if contents["turbine"] else None
     own = (not speeds or _free_generator(linearisations)) and table is None
-    if (
-        own
-        and any(s.wind_speed for s in cases)
-        and contents.sound("deck")
-        and _can_operate(contents["deck"])
-    ):
-        return
+    if own and any(s.wind_speed for s in cases) and contents.sound("deck", "controller"):
+        by_table = not speeds and contents["controller"] and contents["elastodyn"]
+        if by_table or _can_operate(contents["deck"], contents["controller"]):
+            return
     for case in cases:
         speed = case.wind_speed
         linearised = speeds and min(speeds) - SAME_SPEED <= speed <= max(speeds) + SAME_SPEED

@@ -156,6 +156,9 @@ class Parts:
     elastodyn: Path | None = entry(
         "EDFile", FILE, "ElastoDyn file of the turbine, for a study without a deck", None
     )
+    controller: Path | None = entry(
+        "ControllerFile", FILE, "ROSCO's DISCON.IN, for a closed loop without a deck", None
+    )
     members: Members | None = None
     coefficients: tuple[Coefficient, ...] = ()
 

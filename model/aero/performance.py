@@ -21,9 +21,10 @@ import numpy as np
 import scipy
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import freeze, rotation, skew
+from model.conventions import PLATFORM_DOFS, freeze, rotation, skew
+from model.dynamics.dofs import platform_rotation, reindex
 from model.environment.rotor_wind import rotor_sensitivity
-from model.structure.tower import TowerModes, tower_modes
+from model.structure.tower import TOWER_MODES, TowerModes, tower_modes
 from model.structure.turbine import (
     ControlInputs,
     TurbineMatrices,
@@ -463,6 +464,26 @@ def rotor_frame(
     hub, motion = top_point_motion(structure.tower, shapes, deflection, arm)
     return RotorFrame(
         axis=turn @ [np.cos(tilt), 0.0, np.sin(tilt)], hub=hub, arm=arm, motion=motion
+    )
+
+
+def heeled_rotor_frame(
+    structure: TurbineStructure, dofs: tuple[str, ...], point: NDArray
+) -> RotorFrame:
+    """Return the `rotor_frame` in fixed axes, at an operating point (q,) of platform and tower.
+
+    Degrees of freedom other than platform motions and tower modes do not move the hub.
+    """
+    modes = tuple(dof for dof in dofs if dof in TOWER_MODES)
+    upright = rotor_frame(structure, modes, reindex(point, dofs, modes))
+    turn = rotation(reindex(point, dofs, PLATFORM_DOFS[3:]))
+    rigid = PLATFORM_DOFS + modes
+    motion = np.kron(np.eye(2), turn) @ upright.motion @ platform_rotation(rigid, turn).T
+    return RotorFrame(
+        axis=turn @ upright.axis,
+        hub=turn @ upright.hub,
+        arm=turn @ upright.arm,
+        motion=reindex(motion, rigid, dofs),
     )
 
 

@@ -95,7 +95,7 @@ def with_equivalent_masses(
     top = top_point_motion(tower, shapes, deflection, np.zeros(3))[1]
     x = (shapes.height - tower.base_height) / tower.length
     taper = np.einsum("pn,nki,nkj->pij", [1 - x, x], nodes, nodes) * tower.length / tower.nodes
-    head = _rigid_body_basis()
+    head = rigid_body_basis()
     scale = np.sqrt(np.outer(np.diag(mass), np.diag(mass)))
     basis = (np.concatenate([taper, top.T @ head @ top]) / scale).reshape(12, -1).T
     norm = np.linalg.norm(basis, axis=0)
@@ -107,7 +107,22 @@ def with_equivalent_masses(
     return replace(structure, tower=replace(tower, mass_density=fit[:2]), nacelle=nacelle)
 
 
-def _rigid_body_basis() -> NDArray:
+def by_symmetry(mass: NDArray, free: NDArray, structure: TurbineStructure) -> NDArray:
+    """Complete the mass matrix (r, r) of an upright turbine in the motions that are not `free`.
+
+    The turbine is taken to be symmetric about its fore-aft plane, with the same inertia in roll as
+    in pitch. In the 5 to 22 MW reference turbines, the yaw inertia is that of the whole mass at a
+    tenth of the rotor radius.
+    """
+    total = mass[0, 0]
+    centre = np.array([-mass[2, 4] * free[2], 0.0, mass[0, 4]]) / total
+    tilt = mass[4, 4] - total * centre @ centre
+    yaw = total * (0.05 * structure.rotor.diameter) ** 2
+    body = rigid_mass(total, centre, np.diag([tilt, tilt, yaw]))
+    return np.where(np.outer(free, free), mass, np.pad(body, (0, len(mass) - 6)))
+
+
+def rigid_body_basis() -> NDArray:
     """Return the matrices (10, 6, 6) of a unit mass, first moments and second moments."""
     first = [(rigid_mass(1.0, axis) - rigid_mass(1.0, -axis)) / 2 for axis in np.eye(3)]
     second, (i, j) = np.zeros((6, 6, 6)), np.triu_indices(3)

@@ -7,8 +7,6 @@ position of its node and the mode shapes there.
 
 from __future__ import annotations
 
-import re
-from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
@@ -17,8 +15,9 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS, move_force, rotation, skew
+from model.dynamics.dofs import reindex
 from model.linearisation.state_space import Linearisation
-from model.linearisation.turbine import has_load_inputs, mechanical_dofs
+from model.linearisation.turbine import input_columns, mechanical_dofs, output_index
 from model.structure.tower import TOWER_MODES, polynomial
 
 TOWER_BASE_LOADS = tuple(f"TwrBs{kind}{axis}t" for kind in "FM" for axis in "xyz")
@@ -26,18 +25,12 @@ KILO = 1e3  # ElastoDyn writes loads in kN and kN m
 _DRIVES = {"nacelle_yaw": "ED Yaw moment", "generator_azimuth": "ED Generator torque"}
 
 
-def output_index(record: Linearisation, channel: str) -> int | None:
-    """Return the row of an output channel, which OpenFAST precedes with its module."""
-    pattern = re.compile(rf"(\w+ )?{channel}\b", re.IGNORECASE)
-    return next((k for k, name in enumerate(record.output_names) if pattern.match(name)), None)
-
-
 @dataclass(frozen=True, eq=False)
 class LoadInputs:
-    """A record in the model's axes whose first six degrees of freedom are the platform motions.
+    """A record in the model's axes.
 
-    Of its q degrees of freedom, the first r are platform motions and tower modes. Positions are
-    measured from the reference point of the platform, in the axes of the platform.
+    Of its q degrees of freedom, the first r are platform motions and tower modes if the record is
+    `complete`. Positions are measured from the reference point of the platform, in its axes.
     """
 
     record: Linearisation
@@ -54,8 +47,9 @@ class LoadInputs:
 
     @cached_property
     def point(self) -> NDArray:
-        """Operating point (r,) of platform and tower."""
-        return self.record.state_point[mechanical_dofs(self.record)[1]][: 6 + len(self.modes)]
+        """Operating point (r,) of all six platform motions and the tower modes."""
+        point = self.record.state_point[mechanical_dofs(self.record)[1]]
+        return reindex(point, self.dofs, PLATFORM_DOFS + self.modes)
 
     @cached_property
     def axes(self) -> NDArray:
@@ -64,18 +58,18 @@ class LoadInputs:
 
     @cached_property
     def complete(self) -> bool:
-        """Whether the record has all the load inputs that its mass matrix requires."""
-        needed = [_DRIVES[dof] for dof in self.dofs if dof in _DRIVES] + ["ED Nacelle Y moment"]
+        """Whether the record has six platform motions, and the loads that give its mass matrix."""
+        needed = [_DRIVES[dof] for dof in self.dofs if dof in _DRIVES]
+        needed += ["ED Platform Z moment", "ED Nacelle Y moment"]
         if {"tower_fa2", "tower_ss2"} & set(self.modes):
             needed.append("ED Tower Y moment")
         if len(self.dofs) > len(self.point):
             needed.append("ED Blade 1 Y moment")
-        return has_load_inputs(self.record) and all(map(self.columns, needed))
+        return self.dofs[:6] == PLATFORM_DOFS and all(map(self.columns, needed))
 
     def columns(self, pattern: str) -> list[int]:
         """Return the inputs whose description begins with a regular expression."""
-        match = re.compile(pattern).match
-        return [k for k, name in enumerate(self.record.input_names) if match(name)]
+        return input_columns(self.record, pattern)
 
     def accelerations(self, pattern: str) -> NDArray:
         """Return the accelerations (q, u) per unit of the inputs that `columns` selects."""
@@ -116,25 +110,29 @@ class LoadInputs:
             known = np.hstack([known, self._couples(r"(Blade \d|Hub)", "Nacelle"), *drives])
         return np.linalg.pinv(known)[:r]
 
-    def hydrodynamic(self, motion: str) -> NDArray | None:
-        """Return HydroDyn's added mass ("acceleration") or linear damping ("velocity"), (6, 6).
+    @cached_property
+    def mass(self) -> NDArray:
+        """M (q, q), whose rows beyond the first r are combinations of the rotor's equations."""
+        rotor_rows = np.linalg.inv(self.inverse_mass)[len(self.point) :]
+        return np.vstack([self.mass_rows, rotor_rows])
+
+    @cached_property
+    def added_mass(self) -> NDArray | None:
+        """HydroDyn's infinite-frequency added mass (6, 6).
 
         It is None if members contribute, or unless one potential-flow body lies at the reference
         point of the platform, which makes the matrix symmetric.
         """
+        if not self.complete:
+            return None
         body, members = (
-            -self.mass_rows[:6] @ self.accelerations(rf"HD {mesh} [XYZ] \w+ {motion}")
+            -self.mass_rows[:6] @ self.accelerations(rf"HD {mesh} [XYZ] \w+ acceleration")
             for mesh in ("WAMIT", "Morison")
         )
         size = np.sqrt(np.diag(self.mass_rows)[:6])
         if body.shape != (6, 6) or np.abs(members[:3]).sum() > 1e-5 * size[0] ** 2:
             return None
         return body if np.abs((body - body.T) / np.outer(size, size)).max() < 0.01 else None
-
-    def platform_load(self) -> NDArray:
-        """Return the load (6,) of water and mooring on the platform at the operating point."""
-        columns = self.columns("ED Platform [XYZ] (force|moment)")
-        return np.array([self.record.input_point[k] for k in columns])
 
     def tower_base_error(self, below: NDArray, base_height: float) -> float:
         """Return the relative error of the turbine's mass, if `below` (6, 6) is the rest of M.
@@ -211,8 +209,3 @@ class LoadInputs:
         rows = move_force(rows[:, :6] @ np.kron(np.eye(2), self.axes), top)
         arm = np.linalg.lstsq(-skew(rows[:, :3]).reshape(-1, 3), rows[:, 3:].ravel(), 1e-3)[0]
         return {"accelerometer": self._on_nacelle(top + arm)}
-
-
-def has_free_platform(dofs: Sequence[str]) -> bool:
-    """Return whether the degrees of freedom begin with all six platform motions."""
-    return tuple(dofs[:6]) == PLATFORM_DOFS

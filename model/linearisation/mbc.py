@@ -212,6 +212,10 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
         c[:, p], d[:, p] = one_back @ c[:, p], one_back @ d[:, p]
     frames = {"A": a, "B": b[..., u], "C": c[:, y], "D": d[:, y][..., u]}
     frames["state_point"] = (back @ point[..., None])[..., 0]
+    if first.state_derivative is not None:
+        rates = np.array([r.state_derivative for r in records])[..., None]
+        relative = rates - turned @ frames["state_point"][..., None]
+        frames["state_derivative"] = (back @ relative)[..., 0]
     means: dict[str, Any] = {name: np.tensordot(weights, v, 1) for name, v in frames.items()}
     return replace(
         first,
@@ -222,6 +226,16 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
         rotor_speed=float(np.mean([r.rotor_speed for r in records])),
         jacobians={},
     ), a
+
+
+def mean_mass(records: Sequence[Linearisation], masses: Sequence[NDArray], blades: int) -> NDArray:
+    """Return the mean (q, q) in the fixed frame of a mass matrix for each record."""
+    first = records[0]
+    states = blade_groups(first.state_names, first.state_rotating, blades)
+    moving = np.flatnonzero((np.array(first.state_dof) != "") & (first.state_rate == 0))
+    turn = _state_transformation(records, states)[0][:, moving[:, None], moving]
+    weights = azimuth_weights([record.azimuth for record in records], blades)[0]
+    return np.tensordot(weights, np.linalg.solve(turn, masses @ turn), 1)
 
 
 def _state_transformation(
@@ -275,9 +289,17 @@ def quasi_static(record: Linearisation) -> Linearisation:
     lags = [k for k, name in enumerate(record.state_names) if name.startswith(_CONDENSED)]
     if not lags:
         return record
-    gain = record.A[:, lags] @ np.linalg.pinv(record.A[np.ix_(lags, lags)])
-    gain[lags] = 0.0
-    return replace(record, A=record.A - gain @ record.A[lags], B=record.B - gain @ record.B[lags])
+    inverse = np.linalg.pinv(record.A[np.ix_(lags, lags)])
+    to_states = record.A[:, lags] @ inverse
+    to_states[lags] = 0.0
+    to_outputs = record.C[:, lags] @ inverse
+    return replace(
+        record,
+        A=record.A - to_states @ record.A[lags],
+        B=record.B - to_states @ record.B[lags],
+        C=record.C - to_outputs @ record.A[lags],
+        D=record.D - to_outputs @ record.B[lags],
+    )
 
 
 @lru_cache(maxsize=16384)  # the records of a run have the same signals

@@ -3,75 +3,168 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
+from functools import cached_property
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import NDArray
 
-from model.aero.performance import RotorDerivatives, RotorPerformance
-from model.conventions import PLATFORM_DOFS
+from model.aero.performance import (
+    RotorDerivatives,
+    RotorFrame,
+    RotorPerformance,
+    heeled_rotor_frame,
+)
+from model.conventions import PLATFORM_DOFS, skew
+from model.dynamics.dofs import reindex
+from model.linearisation.turbine import GENERATOR
+from model.rotor.response import ROTOR_SIGNALS, with_idle_dofs
 from model.structure.tower import TOWER_MODES
-from model.structure.turbine import TurbineMatrices, condense
+from model.structure.turbine import TurbineMatrices, TurbineStructure, condense
 
-_FREE = "generator_azimuth"
 _REACH = 1.0, np.radians(5.0)  # tip speed ratio and pitch over which a linearisation counts most
 _FINER = 4  # cells of the new table in one of the old
 
 
-def linearised_rotor_point(
-    turbine: TurbineMatrices,
-    pitch_force: ArrayLike,
-    axis: ArrayLike,
-    *,
-    pitch: float,
-    torque: float,
-) -> RotorDerivatives:
-    """Return thrust, torque and their derivatives of a linearised turbine with a free generator.
+@dataclass(frozen=True, eq=False, kw_only=True)
+class FreeRotor:
+    """A linearised turbine whose generator turns freely, split into its rotor and the remainder.
 
-    The generalised forces per unit of wind and pitch hold them. What the linearisation says of the
-    rotor speed is not used, because it contains the torque control of its deck: thrust and torque
-    grow with the square of wind and speed together.
+    The equation of the generator may have any scale, because the generator torque calibrates it.
 
-    Parameters
+    Attributes
     ----------
     turbine : TurbineMatrices
-        With platform motions, `generator_azimuth` and the force at a steady operating point.
-    pitch_force : (q,) array
-        Per rad of collective blade pitch.
-    axis : (3,) array
-        Unit vector along the shaft downwind.
-    pitch, torque : float
-        Blade pitch [rad] and torque of the rotor [N m] there.
+        With surge, `GENERATOR` and the blade pitch among its `controls`.
+    by_torque : (q,) array
+        Generalised force per N m of generator torque.
+    generator_torque, thrust : float
+        At the operating point [N m], [N].
     """
-    wind, omega = turbine.wind_speed, turbine.rotor_speed
-    keep = [d for d in turbine.dofs if d in (*PLATFORM_DOFS, *TOWER_MODES, _FREE)]
-    rigid = condense(turbine, keep)
-    by_pitch = condense(replace(turbine, wind_force=np.asarray(pitch_force)), keep).wind_force
-    moved = [k for k, d in enumerate(PLATFORM_DOFS[:3]) if d in rigid.dofs]
-    indices, along = [rigid.dofs.index(PLATFORM_DOFS[k]) for k in moved], np.asarray(axis)[moved]
-    turning = rigid.dofs.index(_FREE)
 
-    def split(force: NDArray) -> tuple[float, float]:
-        return float(along @ force[indices] / (along @ along)), float(force[turning])
+    turbine: TurbineMatrices
+    structure: TurbineStructure
+    by_torque: NDArray
+    generator_torque: float
+    thrust: float
 
-    thrust = float(rigid.force[rigid.dofs.index("surge")] / np.asarray(axis)[0])
-    (thrust_wind, torque_wind), (thrust_pitch, torque_pitch) = map(
-        split, (rigid.wind_force, by_pitch)
-    )
-    return RotorDerivatives(
-        wind_speed=wind,
-        rotor_speed=omega,
-        pitch=pitch,
-        thrust=thrust,
-        torque=torque,
-        thrust_wind=thrust_wind,
-        thrust_speed=(2 * thrust - wind * thrust_wind) / omega,
-        thrust_pitch=thrust_pitch,
-        torque_wind=torque_wind,
-        torque_speed=(2 * torque - wind * torque_wind) / omega,
-        torque_pitch=torque_pitch,
-        source=turbine.source,
-    )
+    @cached_property
+    def _rigid(self) -> TurbineMatrices:
+        return condense(self.turbine, (*PLATFORM_DOFS, *TOWER_MODES, GENERATOR))
+
+    @cached_property
+    def _hub(self) -> RotorFrame:
+        return heeled_rotor_frame(self.structure, self._rigid.dofs, self._rigid.point)
+
+    @cached_property
+    def _shaft_row(self) -> NDArray:
+        """Takes the torque, in N m of the generator, out of generalised forces (r,)."""
+        driven = condense(replace(self.turbine, wind_force=self.by_torque), self._rigid.dofs)
+        row = np.array([float(dof == GENERATOR) for dof in self._rigid.dofs])
+        return -row / (row @ driven.wind_force)
+
+    def inertia(self, torque_ratio: float) -> float:
+        """Return the inertia of rotor and generator about the low-speed shaft [kg m²]."""
+        column = self._rigid.mass[:, self._rigid.dofs.index(GENERATOR)]
+        return float(torque_ratio * self._shaft_row @ column)
+
+    @cached_property
+    def _thrust_slopes(self) -> tuple[float, float]:
+        """The thrust per m/s of wind and per radian of blade pitch."""
+        rigid, hub = self._rigid, self._hub
+        assert rigid.controls is not None
+        along = hub.thrust_row * np.isin(rigid.dofs, PLATFORM_DOFS[:3])
+        along /= along @ along
+        # What the mean force has beyond the thrust is the drag of the tower, which grows with U².
+        drag = rigid.force[0] - self.thrust * hub.axis[0]
+        by_wind = along @ rigid.wind_force - 2 * drag / rigid.wind_speed * hub.axis[0]
+        return float(by_wind), float(along @ rigid.controls.force[0])
+
+    def derivatives(self, torque_ratio: float) -> RotorDerivatives:
+        """Return thrust, torque and their derivatives, given `Drivetrain.torque_ratio`.
+
+        What the linearisation says of the rotor speed is not used, because it contains the torque
+        control of its deck: thrust and torque grow with the square of wind and speed together.
+        """
+        rigid, shaft = self._rigid, torque_ratio * self._shaft_row
+        assert rigid.controls is not None
+        wind, speed = rigid.wind_speed, rigid.rotor_speed
+        torque = float(torque_ratio * self.generator_torque + shaft @ rigid.force)
+        thrust_wind, thrust_pitch = self._thrust_slopes
+        torque_wind = float(shaft @ rigid.wind_force)
+        return RotorDerivatives(
+            wind_speed=wind,
+            rotor_speed=speed,
+            pitch=float(rigid.controls.point[0]),
+            thrust=self.thrust,
+            torque=torque,
+            thrust_wind=thrust_wind,
+            thrust_speed=(2 * self.thrust - wind * thrust_wind) / speed,
+            thrust_pitch=thrust_pitch,
+            torque_wind=torque_wind,
+            torque_speed=(2 * torque - wind * torque_wind) / speed,
+            torque_pitch=float(shaft @ rigid.controls.force[0]),
+            source=self.turbine.source,
+        )
+
+    def remainder(self, torque_ratio: float) -> TurbineMatrices:
+        """Return the turbine without the thrust and torque of a closed loop on a rigid rotor.
+
+        Its `ROTOR_SIGNALS` load the blades and the drivetrain. The loads of a rigid rotor on the
+        hub are left to the closed loop, both their means and their changes.
+        """
+        rotor = self.derivatives(torque_ratio)
+        turbine, by_torque = self._without_generator()
+        hub = heeled_rotor_frame(self.structure, turbine.dofs, turbine.point)
+        # A change of the thrust is spread over the blades as that of a gust is. They deflect and
+        # change it in turn, which the closed loop has already included.
+        flexible = ~np.isin(turbine.dofs, PLATFORM_DOFS + TOWER_MODES)
+        on_blades = turbine.wind_force * flexible / rotor.thrust_wind
+        passed_on = condense(replace(turbine, wind_force=on_blades), PLATFORM_DOFS + TOWER_MODES)
+        on_blades -= reindex(passed_on.wind_force, passed_on.dofs, turbine.dofs)
+        by_wind = rotor.thrust_wind * (hub.thrust_row + on_blades)
+        # The axial wind changes as the hub moves along the shaft, and as the shaft tilts.
+        by_axial_wind = by_wind / hub.axis[0]
+        facing = rotor.wind_speed * hub.axis @ skew([1.0, 0.0, 0.0]) @ hub.rotation
+        turbine = replace(
+            turbine,
+            damping=turbine.damping - np.outer(by_axial_wind, hub.thrust_row),
+            stiffness=turbine.stiffness + np.outer(by_axial_wind, facing),
+            force=turbine.force - rotor.thrust * hub.thrust_row,
+            wind_force=turbine.wind_force - by_wind,
+            controls=None,
+        )
+        reaction = torque_ratio * hub.torque_row
+        turbine = replace(turbine, force=turbine.force - self.generator_torque * reaction)
+        signals = {"generator_torque": self.generator_torque, "rotor_thrust": rotor.thrust}
+        loaded = with_idle_dofs(
+            turbine, ROTOR_SIGNALS, [signals.get(s, 0.0) for s in ROTOR_SIGNALS]
+        )
+        stiffness, q = np.array(loaded.stiffness), len(turbine.dofs)
+        stiffness[:q, loaded.dofs.index("rotor_thrust")] = -on_blades
+        stiffness[:q, loaded.dofs.index("generator_torque")] = reaction - by_torque
+        return replace(loaded, stiffness=stiffness)
+
+    def _without_generator(self) -> tuple[TurbineMatrices, NDArray]:
+        """Return the equations at constant angular momentum about the shaft, and `by_torque`.
+
+        The generator then turns against the roll of the nacelle and the vibration of the rotor, and
+        an unbalanced torque only accelerates the rotor.
+        """
+        turbine, k = self.turbine, self.turbine.dofs.index(GENERATOR)
+        unit = np.eye(len(turbine.dofs))
+        left = unit - np.outer(turbine.mass[:, k], unit[k]) / turbine.mass[k, k]
+        right = unit - np.outer(unit[k], turbine.mass[k]) / turbine.mass[k, k]
+        free = replace(
+            turbine,
+            mass=left @ turbine.mass @ right,
+            damping=left @ turbine.damping @ right,
+            stiffness=left @ turbine.stiffness,
+            force=left @ turbine.force,
+            wind_force=left @ turbine.wind_force,
+        )
+        others = tuple(dof for dof in turbine.dofs if dof != GENERATOR)
+        return free.with_dofs(others), np.delete(left @ self.by_torque, k)
 
 
 def performance_through(

@@ -1,16 +1,220 @@
-"""Properties of any turbine that tell it apart from the platform, water and mooring below it.
+"""The turbine in a linearisation, apart from its support: platform, water, moorings or springs.
 
-Those parts change only the 6 x 6 platform block of the matrices. All arrays begin with the six
-platform motions, in fixed axes about the reference point of the platform.
+The support acts on the turbine through the tower base only. With the turbine's own mass matrix M,
+the accelerations a and the load Y that the tower exerts on the platform, the turbine's generalised
+forces are therefore
+
+    F = M a + (Y, 0),
+
+both at the operating point and in every derivative. Each component of Y is an output of the
+linearisation, or follows from the support's equation of motion, Y = M_s a - F_s.
+
+All arrays begin with the six platform motions, in fixed axes about the platform's reference point.
 """
 
 from __future__ import annotations
 
+from dataclasses import dataclass, replace
+from functools import cached_property
+
 import numpy as np
 from numpy.typing import NDArray
 
-from model.conventions import skew
-from model.structure.turbine import TurbineMatrices
+from model.aero.performance import RotorFrame, heeled_rotor_frame
+from model.conventions import move_force, rotation, skew
+from model.linearisation.derivatives import SLOWEST_SUPPORT, Derivatives
+from model.linearisation.equivalent import rigid_body_basis
+from model.linearisation.load_inputs import KILO, TOWER_BASE_LOADS
+from model.structure.turbine import TurbineMatrices, TurbineStructure
+
+# Aerodynamic loads as a fraction of the largest load in a column of the derivatives. They turn with
+# the bending tower, and change with heave in sheared wind; a horizontal shift has only noise.
+_AERODYNAMIC_SHARE = 0.01
+_NOISE = 0.002
+_SINGLE_PRECISION = 1e-5  # its noise in a stiffness, relative to the turbine's weight per metre
+_VERTICAL_NOISE = 3e-4  # heave is hardly coupled, so it gives the weight within four digits
+_MASS_UNCERTAINTY = 0.1  # of a mass matrix that comes from another source than the files
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Separation:
+    """A linearisation with the masses of its turbine and of its support.
+
+    Attributes
+    ----------
+    structure : TurbineStructure
+        With heights from the platform's reference point.
+    mass : (q, q) array
+        Of the turbine, at the operating point.
+    mass_slopes : (r, r, r - 6) array
+        Its derivatives with respect to the tower modes.
+    support_mass : (6, 6) array
+    """
+
+    files: Derivatives
+    structure: TurbineStructure
+    mass: NDArray
+    mass_slopes: NDArray
+    support_mass: NDArray
+
+    @cached_property
+    def hub(self) -> RotorFrame:
+        """The position and motion of the hub."""
+        return heeled_rotor_frame(self.structure, self.files.dofs, self.files.point)
+
+    @cached_property
+    def to_base(self) -> NDArray:
+        """The matrix (6, 6) that turns a load on the platform into the tower-base outputs."""
+        axes = np.kron(np.eye(2), rotation(self.files.point[3:6]))
+        return move_force(axes, [0.0, 0.0, self.structure.tower.base_height]).T
+
+    @cached_property
+    def base_outputs(self) -> tuple[NDArray, NDArray]:
+        """The tower-base loads (6,) and their derivatives (6, c) in SI units; NaN if missing."""
+        means, derivatives = zip(*map(self.files.output, TOWER_BASE_LOADS), strict=True)
+        return KILO * np.array(means), KILO * np.array(derivatives)
+
+    @cached_property
+    def measured(self) -> NDArray:
+        """Whether each tower-base load (6,) is an output and belongs to a free motion."""
+        return np.isfinite(self.base_outputs[0]) & self.files.free[:6]
+
+    def with_outputs(self, load: NDArray, outputs: NDArray, components: NDArray) -> NDArray:
+        """Return platform loads (6, ...) in which some components are the tower-base outputs."""
+        at_base = self.to_base @ load
+        at_base[components] = outputs[components]
+        return np.linalg.solve(self.to_base, at_base)
+
+    def unmeasured(self, load: NDArray) -> NDArray:
+        """Return the part of platform loads (6, ...) that the outputs do not measure."""
+        return self.with_outputs(load, np.zeros_like(load), self.measured)
+
+    @cached_property
+    def forces(self) -> NDArray:
+        """The derivatives (q, c) of F; where Y is not measured, less those of the support's F_s."""
+        accelerations = self.files.accelerations
+        modelled = self.support_mass @ accelerations[:6]
+        forces = self.mass @ accelerations
+        forces[:6] += self.with_outputs(modelled, self.base_outputs[1], self.measured)
+        return forces
+
+    def inertial_stiffness(self, acceleration: NDArray) -> NDArray:
+        """Return the change (r, r - 6) of the inertia forces M a as the tower bends."""
+        return np.einsum("ijk,j->ik", self.mass_slopes, acceleration[: len(self.mass_slopes)])
+
+    @cached_property
+    def weight_stiffness(self) -> NDArray:
+        """The stiffness (r, r - 6) of the turbine's weight in the tower modes."""
+        return self.structure.gravity * self.mass_slopes[:, 2]
+
+    @cached_property
+    def _bending_loads(self) -> NDArray:
+        """The platform rows (6, r - 6) of `forces` for tower bending, without aerodynamic loads.
+
+        Elastic forces are internal, so only the displaced mass loads the platform.
+        """
+        acceleration = self.files.mean_acceleration
+        if acceleration is None:  # only a free fall makes a difference
+            falling = 0.0 if self.files.is_supported else self.structure.gravity
+            acceleration = -falling * np.eye(len(self.mass))[2]
+        return -(self.weight_stiffness + self.inertial_stiffness(acceleration))[:6]
+
+    @cached_property
+    def _scale(self) -> NDArray:
+        """Factors (r,) that make translations and rotations comparable."""
+        return np.sqrt(np.diag(self.mass)[: len(self.mass_slopes)])
+
+    @property
+    def misfit(self) -> float:
+        """The error of the masses, relative to the turbine's, as the first tower mode shows it."""
+        if not self._bending_loads.size:
+            return 0.0
+        acceleration = self.files.accelerations[:, 6]
+        load = self.mass[:6] @ acceleration + self.support_mass @ acceleration[:6]
+        error = (load - self._bending_loads[:, 0]) * self.files.free[:6] / self._scale[:6]
+        size = np.linalg.norm(self._scale * acceleration[: len(self._scale)])
+        return float(np.abs(error).max() / size)
+
+    def with_fitted_mass(self) -> Separation:
+        """Return the separation with the mass matrix of the linearised turbine, if that differs.
+
+        A translation of the platform changes no force on the turbine, and the platform loads of
+        tower bending are known. The mass matrix is changed as little as these conditions allow, by
+        weighted least squares, unless it meets them within three standard errors.
+        """
+        r = len(self._scale)
+        basis = self._mass_basis()
+        sensitivities, residuals = [], []
+        for column, rows, expected, share in self._conditions():
+            acceleration = self.files.accelerations[:r, column]
+            force = self.mass[:r] @ self.files.accelerations[:, column]
+            error = share * np.linalg.norm(force / self._scale)
+            if column < 2:  # soft moorings cause small accelerations
+                error += _SINGLE_PRECISION * self.structure.gravity * self._scale[0]
+            error += self.files.rounding * np.linalg.norm(acceleration * self._scale)
+            weighted = rows / (error * np.linalg.norm(rows * self._scale, axis=1, keepdims=True))
+            sensitivities.append(weighted @ (basis @ acceleration).T)
+            residuals.append(weighted @ (expected - self.forces[:r, column]))
+        if not residuals or np.abs(np.concatenate(residuals)).max(initial=0.0) < 3:
+            return self
+        prior = np.eye(len(basis)) / _MASS_UNCERTAINTY
+        target = np.concatenate([*residuals, np.zeros(len(basis))])
+        change = np.linalg.lstsq(np.vstack([*sensitivities, prior]), target)[0]
+        mass = self.mass.copy()
+        mass[:r, :r] += np.tensordot(change, basis, 1)
+        return replace(self, mass=mass)
+
+    def _conditions(self) -> list[tuple[int, NDArray, NDArray, float]]:
+        """Return columns of `forces`, rows (k, r) in which they are known, values and precision."""
+        r = len(self._scale)
+        base_rows = np.pad(self.to_base, [(0, 0), (0, r - 6)])
+        shifted_rows = np.vstack([base_rows[self.measured], np.eye(r)[6:]])
+        nothing: NDArray = np.zeros(r)
+        stiffness = -np.diag(self.files.accelerations)
+        # Without a support, the accelerations of a translation are only noise.
+        held = self.files.is_supported & (stiffness[:3] > SLOWEST_SUPPORT**2)
+        shares = (_NOISE, _NOISE, _AERODYNAMIC_SHARE)
+        conditions = [(k, shifted_rows, nothing, shares[k]) for k in range(3) if held[k]]
+        if held[2] and self.measured[2]:
+            conditions.append((2, base_rows[[2]], nothing, _VERTICAL_NOISE))
+        # A massless support takes no load from a bending tower, so no output is needed.
+        bent_rows = base_rows[self.measured if self.support_mass.any() else self.files.free[:6]]
+        for k, load in enumerate(self._bending_loads.T, 6):
+            conditions.append((k, bent_rows, np.pad(load, (0, r - 6)), _AERODYNAMIC_SHARE))
+        return conditions
+
+    def _mass_basis(self) -> NDArray:
+        """Return changes (n, r, r) of the mass matrix that are each as large as the matrix."""
+        r = len(self._scale)
+        basis = list(np.pad(rigid_body_basis(), [(0, 0), (0, r - 6), (0, r - 6)]))
+        for row, column in zip(*np.tril_indices(r), strict=True):
+            if row >= 6:
+                entry = np.zeros((r, r))
+                entry[row, column] = entry[column, row] = 1.0
+                basis.append(entry)
+        sizes = np.abs(np.array(basis) / np.outer(self._scale, self._scale)).max(axis=(1, 2))
+        return np.array(basis) / sizes[:, None, None]
+
+    @cached_property
+    def stiffness(self) -> NDArray:
+        """The derivatives -∂F/∂q (q, q), with less rounding error in those of the tower modes.
+
+        A bending tower gives a light support large accelerations, whose inertia forces almost
+        cancel. The known platform loads reveal the rounding errors of these accelerations, which
+        are estimated by generalised least squares and removed.
+        """
+        q, r = len(self.mass), len(self._scale)
+        forces = self.forces[:, :q].copy()
+        inertia = self.mass.copy()
+        inertia[:6, :6] += self.unmeasured(self.support_mass)
+        rows = np.flatnonzero(self.files.free[:6])
+        for k, expected in enumerate(self._bending_loads.T, 6):
+            variance = (self.files.rounding * self.files.accelerations[:, k]) ** 2
+            aerodynamic = _AERODYNAMIC_SHARE * np.linalg.norm(forces[:r, k] / self._scale)
+            covariance = (inertia * variance) @ inertia[rows].T
+            observed = covariance[rows] + np.diag((aerodynamic * self._scale[rows]) ** 2)
+            forces[:, k] -= covariance @ np.linalg.solve(observed, (forces[:6, k] - expected)[rows])
+        return -forces
 
 
 def rigid_body_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
@@ -20,6 +224,9 @@ def rigid_body_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
     and wind, whose effects are in the mass and damping matrices; the mean load rotates with it.
     The weight moment of the heel is not rotated by yaw, because the model omits the opposite terms
     of the platform and its buoyancy.
+
+    These columns are more accurate than those of the files, which hold the error of ElastoDyn's
+    finite rotation step and of any acceleration.
     """
     out = np.zeros((len(turbine.dofs), 6))
     out[:, 3:] = turbine.mass[:, :3] @ skew(np.array([0.0, 0.0, gravity]))
@@ -27,16 +234,6 @@ def rigid_body_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
     out[:6, 3:] += skew(turbine.force[:6].reshape(2, 3)).reshape(6, 3)
     out[3:5, 5] -= gravity * turbine.mass[0, 4] * turbine.point[[4, 3]] * [1, -1]
     return out
-
-
-def load_from_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
-    """Invert `rigid_body_stiffness` for the mean load (6,) of a turbine on uncoupled springs.
-
-    Thrust and torque are approximate, since OpenFAST rotates the rotor against the wind by 2
-    degrees. The terms of a rotation about the wind direction are exact.
-    """
-    rest = turbine.stiffness[:, :6] - rigid_body_stiffness(turbine, gravity)
-    return turbine.force[:6] + rest[[1, 2, 1, 5, 5, 4], [5, 3, 3, 4, 3, 3]] * [-1, -1, 1, 1, -1, 1]
 
 
 def is_turbine_mass(mass: NDArray, top_height: float) -> bool:
@@ -50,40 +247,6 @@ def is_turbine_mass(mass: NDArray, top_height: float) -> bool:
         return False
     height = mass[0, 4] / total / top_height
     return bool(0.4 < height < 1.05 and 0 < mass[4, 4] / total / top_height**2 - height**2 < 0.3)
-
-
-def elastic_coupling(stiffness: NDArray, weight: NDArray, top_height: float) -> float:
-    """Return the platform load of the first tower mode, relative to its modal force.
-
-    Elastic forces are internal. The moment of the displaced `weight` g M is subtracted, and the
-    wind leaves less than 1 %. With a wrong M, the stiffness -M A has a coupling of up to 1.
-    """
-    load = stiffness[:6, 6] + [0.0, 0.0, 0.0, -weight[1, 6], weight[0, 6], 0.0]
-    return float(np.abs(load / np.repeat([1.0, top_height], 3)).max() / abs(stiffness[6, 6]))
-
-
-def mass_correction(mass: NDArray, acceleration: NDArray, force: NDArray) -> NDArray:
-    """Return the least symmetric change (q, q) with which M gives a force (q,) its acceleration.
-
-    This is Powell's symmetric update, scaled with the diagonal of M (Dennis and Schnabel, SIAM
-    Review 21 (1979) 443-459).
-    """
-    residual, dual = force - mass @ acceleration, np.diag(mass) * acceleration
-    dual /= dual @ acceleration
-    half = np.outer(residual - (residual @ acceleration) * dual / 2, dual)
-    return half + half.T
-
-
-def surge_damper(mass: NDArray, by_damper: NDArray, by_tower: NDArray) -> float:
-    """Return the damper [N s/m] whose `mass_correction` makes the elastic forces internal.
-
-    The accelerations (q,) are those due to the damper and to a deflection of the tower.
-    """
-    without, unit = (
-        (mass + mass_correction(mass, by_damper, c * np.eye(len(mass))[0]))[0] @ by_tower
-        for c in (0.0, 1.0)
-    )
-    return float(without / (without - unit))
 
 
 def estimated_rotor_damping(total: NDArray, wind_force: NDArray, radius: float) -> NDArray:
@@ -106,8 +269,10 @@ def estimated_rotor_damping(total: NDArray, wind_force: NDArray, radius: float) 
     return out
 
 
-def is_rotor_damping(damping: NDArray, thrust_slope: float, hub_height: float) -> bool:
-    """Return whether a damping matrix (6, 6) can be that of a rotor alone.
+def is_rotor_damping(
+    damping: NDArray, thrust_slope: float, hub_height: float, free: NDArray
+) -> bool:
+    """Return whether a damping matrix (6, 6) can be that of a rotor alone, in the `free` motions.
 
     A surge velocity acts like a change of the wind, whose force is `thrust_slope` [N s/m]. By the
     symmetry of the rotor, sway resembles heave, and yaw resembles tilt about the hub. Tilt adds
@@ -115,6 +280,13 @@ def is_rotor_damping(damping: NDArray, thrust_slope: float, hub_height: float) -
     """
     scale = thrust_slope * np.repeat([1.0, hub_height**2], 3)
     surge, sway, heave, roll, pitch, yaw = np.diag(damping)[:6] / scale
-    tilt = pitch - damping[0, 4] * damping[4, 0] / (scale[0] * scale[4])
-    translations = abs(surge - 1) < 0.03 and abs(sway - heave) < 0.06 and -0.02 < sway < 0.3
-    return bool(translations and -0.02 < roll < 0.4 and 0 < tilt < 0.3 and abs(yaw - tilt) < 0.03)
+    tilt = pitch - damping[0, 4] * damping[4, 0] / (surge * scale[0] * scale[4])
+    plausible = [
+        abs(surge - 1) < 0.06,
+        abs(sway - heave) < 0.06,
+        -0.02 < heave < 0.3,
+        -0.02 < roll < 0.4,
+        0 < tilt < 0.3,
+        abs(yaw - tilt) < 0.04,
+    ]
+    return bool(np.all(plausible, where=free))

@@ -12,12 +12,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.aero.performance import (
-    RotorDerivatives,
-    operating_turbine,
-    rotor_frame,
-    spinning_inertia,
-)
+from model.aero.performance import heeled_rotor_frame
 from model.conventions import freeze
 from model.dynamics.dofs import reindex
 from model.environment.rotor_wind import rotor_sensitivity
@@ -101,7 +96,7 @@ class NacelleMotion:
         return _linear_loop(self.plant(omega), self.controller(omega))
 
     def axial_wind(self, dofs: Sequence[str], offset: NDArray) -> float:
-        """Return the wind along the shaft in a mean position (r,), over that without tilt.
+        """Return the factor on the wind along the shaft at an offset (r,) from the linearisation.
 
         A platform that pitches downwind adds to the tilt of the shaft.
         """
@@ -197,44 +192,45 @@ def mounted_response(response: RotorResponse, frame: Frame) -> RotorResponse:
 
 
 def turbine_with_signals(
-    structure: TurbineStructure,
-    modes: Sequence[str],
-    rotor: RotorDerivatives,
-    means: ArrayLike,
-    torque_ratio: float = 1.0,
+    structure: TurbineStructure, turbine: TurbineMatrices, means: NDArray, torque_ratio: float
 ) -> tuple[TurbineMatrices, NacelleMotion]:
-    """Return the turbine of a rotor table, whose thrust and torque are degrees of freedom.
-
-    The rotor turns freely about its shaft: its inertia does not roll with the nacelle.
+    """Return a turbine on whose hub the signals of thrust and torque act, about their means.
 
     Parameters
     ----------
-    rotor : RotorDerivatives
-        At the mean speed and pitch, with the mean thrust.
+    turbine : TurbineMatrices
+        With a rotor that turns freely, but without its thrust and torque on the hub. Its last
+        degrees of freedom are the `ROTOR_SIGNALS`.
     means : (k,) array
         Of `ROTOR_SIGNALS`.
     torque_ratio : float
         Torque of the low-speed shaft over the generator torque.
     """
-    blades = structure.rotor
-    sampling = rotor_sensitivity(
-        blades.diameter, blades.blades, rotor.rotor_speed, rotor.wind_speed
-    )
-    rigid = operating_turbine(
-        structure, modes, rotor, gradient_arm=sampling.gradient_arm, collective=False
-    )
-    frame, q = rotor_frame(structure, modes, rigid.point[6:]), len(rigid.dofs)
-    spinning = spinning_inertia(structure) * np.outer(frame.torque_row, frame.torque_row)
-    rigid = replace(rigid, mass=rigid.mass - spinning)
-    turbine = with_idle_dofs(rigid, ROTOR_SIGNALS, means)
-    along, pitch = np.zeros((2, len(turbine.dofs)))
-    along[:q], pitch[:q] = frame.thrust_row, frame.rotation[1]
+    rotor, speed = structure.rotor, means[_SPEED]
+    sampling = rotor_sensitivity(rotor.diameter, rotor.blades, speed, turbine.wind_speed)
+    hub = heeled_rotor_frame(structure, turbine.dofs, turbine.point)
     stiffness = turbine.stiffness.copy()
-    stiffness[:, q + THRUST] -= along
-    stiffness[:q, q + ROTOR_SIGNALS.index("generator_torque")] = -torque_ratio * frame.torque_row
-    source = f"{turbine.source}, with its controller"
-    motion = NacelleMotion(dofs=turbine.dofs, along=along, pitch=pitch, blades=along)
-    return replace(turbine, stiffness=stiffness, source=source, sampling=sampling), motion
+    stiffness[:, turbine.dofs.index("rotor_thrust")] -= hub.thrust_row
+    stiffness[:, turbine.dofs.index("generator_torque")] -= torque_ratio * hub.torque_row
+    point = np.append(turbine.point[: -len(means)], means)
+    mean = dict(zip(ROTOR_SIGNALS, means, strict=True))
+    force = turbine.force - turbine.stiffness @ (point - turbine.point)
+    force += mean["rotor_thrust"] * hub.thrust_row
+    force += torque_ratio * mean["generator_torque"] * hub.torque_row
+    force[-len(means) :] = 0.0
+    turbine = replace(
+        turbine,
+        stiffness=stiffness,
+        force=force,
+        point=point,
+        rotor_speed=speed,
+        source=f"{turbine.source}, with its controller",
+        sampling=sampling,
+    )
+    along = hub.thrust_row
+    return turbine, NacelleMotion(
+        dofs=turbine.dofs, along=along, pitch=hub.rotation[1], blades=along
+    )
 
 
 def with_idle_dofs(

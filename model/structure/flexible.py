@@ -24,8 +24,6 @@ from model.structure.blade import BLADE_MODES, BladeModes
 from model.structure.tower import TOWER_MODES, tower_modes
 from model.structure.turbine import RigidBody, Rotor, TurbineStructure
 
-ROTATION_STEP = np.radians(2.0)  # ElastoDyn's perturbation of rotations in a linearisation
-SMALL_STEP = 1e-4  # m or rad, for derivatives; ElastoDyn's other steps are as good as small
 # m, distance of the point masses that stand for a rigid body's inertia; any length is exact
 _ARM = 5.0
 
@@ -72,59 +70,6 @@ def mass_and_weight(
         index = list(dofs).index("generator_azimuth")
         matrix[..., index, index] += structure.drivetrain.inertia
     return matrix, weight
-
-
-def finite_step_stiffness(
-    structure: TurbineStructure,
-    dofs: Sequence[str],
-    point: ArrayLike,
-    azimuth: ArrayLike,
-    acceleration: ArrayLike,
-    pitch: float = 0.0,
-) -> NDArray:
-    """Return the error of a linearised stiffness by ElastoDyn's finite steps.
-
-    ElastoDyn differences the accelerations M(q)⁻¹ f(q) at two positions; rotations are 2 degrees to
-    each side. The result is not M⁻¹ ∂f/∂q, because M turns with the platform. The weight is the
-    force that changes with the position; elastic, centrifugal and applied forces are constant
-    generalised forces.
-
-    Parameters
-    ----------
-    structure, dofs, azimuth, pitch
-        As in `mass_and_weight`; the platform without ballast that another module carries.
-    point : (..., q) array
-    acceleration : (..., q) array
-        At the operating point.
-
-    Returns
-    -------
-    (..., q, q) array
-        To be subtracted from -M A.
-    """
-    point, azimuth = np.asarray(point, dtype=float), np.asarray(azimuth, dtype=float)
-    mass, weight = mass_and_weight(structure, dofs, point, azimuth, pitch)
-    constant = np.einsum("...ij,...j->...i", mass, np.asarray(acceleration, dtype=float)) - weight
-    azimuth_motion = np.array([float(d == "generator_azimuth") for d in dofs])
-
-    rotations = [k for k, d in enumerate(dofs) if d in PLATFORM_DOFS[3:]]
-    steps = np.repeat([SMALL_STEP, ROTATION_STEP], [len(dofs), len(rotations)])
-    moves = steps[:, None] * np.eye(len(dofs))[[*range(len(dofs)), *rotations]]
-    moves = np.stack([moves, -moves])
-    there, force = mass_and_weight(
-        structure,
-        dofs,
-        point[..., None, None, :] + moves,
-        azimuth[..., None, None] + moves @ azimuth_motion,
-        pitch,
-    )
-    total = force + constant[..., None, None, :]
-    accelerations, force = (
-        np.swapaxes(a[..., 0, :, :] - a[..., 1, :, :], -1, -2) / (2 * steps)
-        for a in (np.linalg.solve(there, total[..., None])[..., 0], force)
-    )
-    accelerations[..., rotations] = accelerations[..., len(dofs) :]
-    return force[..., : len(dofs)] - mass @ accelerations[..., : len(dofs)]
 
 
 @dataclass(frozen=True, eq=False)

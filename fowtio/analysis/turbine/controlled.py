@@ -11,6 +11,7 @@ import numpy as np
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.aeroelastic import WIND_FREQUENCIES, Position, aeroelastic_turbine
 from fowtio.analysis.turbine.scheduled import scheduled_point, scheduled_turbine
+from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind, wind_grid
 from fowtio.cache import content_key, kept, stored
@@ -21,7 +22,9 @@ from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import (
     RotorDerivatives,
     RotorPerformance,
+    heeled_rotor_frame,
     mean_loads,
+    operating_turbine,
     rotor_derivatives,
     rotor_performance,
     spinning_inertia,
@@ -44,11 +47,12 @@ from model.rotor.closed_loop import (
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 from model.rotor.records import random_records
-from model.rotor.response import ROTOR_SIGNALS, RotorResponse, turbine_with_signals
+from model.rotor.response import ROTOR_SIGNALS, RotorResponse, turbine_with_signals, with_idle_dofs
 from model.rotor.simulation import ControlledRotor
 from model.rotor.tangent import MeanController
 
 _WIND_FACTORS = np.linspace(0.4, 1.3, 46)  # the lowest is that of a yaw error of about 60°
+_SAME_ROTOR_SPEED = 0.03  # below rated wind speed, it changes the thrust by as much
 _WIND_CONDITIONS = 128  # kept in memory; a table of design load cases has about 50
 _LARGEST_YAW_ERROR = np.radians(60.001)
 
@@ -65,6 +69,9 @@ class ControlledTurbine:
         Source of thrust and torque if there are both aerodynamic data and a table.
     linearised : tuple of RotorDerivatives
         Operating points to which thrust and torque are fitted.
+    remainder : TabulatedTurbine or None
+        The linearisations less that thrust and torque, for a model without blade data. Without
+        them, the other aerodynamic loads are those of a rotor table on the structure.
     inflow : DynamicInflow or None
         None for an equilibrium wake.
     control_step : float
@@ -74,6 +81,7 @@ class ControlledTurbine:
     table: RotorTable | None = None
     loads: str = "blades"
     linearised: tuple[RotorDerivatives, ...] = ()
+    remainder: TabulatedTurbine | None = None
     inflow: DynamicInflow | None = None
     control_step: float = ControlledRotor.control_step
 
@@ -86,7 +94,9 @@ class ControlledTurbine:
             raise ValueError(f"loads is {self.loads!r}, expected blades or table")
 
     def covers(self, operation: Operation) -> bool:
-        """Return whether the turbine operates in wind."""
+        """Return whether the turbine operates in wind, within the range of a `remainder`."""
+        if self.remainder is not None and not self.remainder.covers(operation):
+            return False
         return operation.wind_speed > 0 and operation.parked is None
 
     def uses_blades(self, model: Model) -> bool:
@@ -100,7 +110,9 @@ class ControlledTurbine:
         speed, schedule = operation.wind_speed, model.controller
         if not isinstance(schedule, RotorSchedule):
             loop = _ClosedLoop(self, model, operation, settings)
-            return loop.of_table() if model.aerodynamics is None else loop.first_estimate()
+            if model.aerodynamics is None:
+                return loop.without_blade_elements()
+            return loop.first_estimate()
         performance = self._performance(model, speed)
         if not self.uses_blades(model):
             point = scheduled_turbine(model, schedule, performance, speed)
@@ -212,7 +224,7 @@ class _ClosedLoop:
             whole = wind_grid(model.structure, settings).variance(wind, self.spectra.omega)
             self.within = float(np.sqrt(max(whole - self.wind_std**2, 0.0)))
         self.note = (
-            f"turbine at {self.speed:g} m/s with the deck's controller (thrust and torque from "
+            f"turbine at {self.speed:g} m/s in closed loop (thrust and torque from "
             f"{Path(self.rotor.performance.source).name}"
             f"{', dynamic inflow' * bool(self.rotor.inflow)})"
         )
@@ -272,20 +284,38 @@ class _ClosedLoop:
             displaced=partial(self._displaced, point),
         )
 
-    def of_table(self) -> TurbinePoint:
-        """Return the upright turbine with a rigid rotor, for a model without blade data."""
-        point, rotor = self._simulate(), self.rotor
-        mean = dict(zip(ROTOR_SIGNALS, point.means, strict=True))
-        loads = replace(
-            self._derivatives(point.means, self.speed),
-            thrust=mean["rotor_thrust"],
-            torque=mean["generator_torque"] * rotor.torque_ratio,
-        )
+    def without_blade_elements(self) -> TurbinePoint:
+        """Return the turbine of a model without blade data, from linearisations or a table."""
+        point, remainder = self._simulate(), self.turbine.remainder
+        if remainder is None:
+            rest = self._on_structure(point.means)
+        else:
+            rest = remainder.at(self.model, self.operation, self.settings)
+        notes = [*rest.notes, self.note]
+        closed, linearised = np.array([point.means[0], rest.matrices.rotor_speed]) * 30 / np.pi
+        if abs(closed / linearised - 1) > _SAME_ROTOR_SPEED:
+            notes.append(
+                f"at {self.speed:g} m/s the controller holds {closed:.3g} rpm, whereas the"
+                f" linearisations have {linearised:.3g} rpm, so the mean loads differ from theirs"
+            )
         turbine, nacelle = turbine_with_signals(
-            self.model.structure, self.model.tower_modes, loads, point.means, rotor.torque_ratio
+            self.model.structure, rest.matrices, point.means, self.rotor.torque_ratio
         )
         point = replace(point, response=replace(point.response, nacelle=nacelle))
-        return TurbinePoint(matrices=turbine, notes=(self.note,), controlled=point)
+        return replace(rest, matrices=turbine, notes=tuple(notes), controlled=point)
+
+    def _on_structure(self, means: np.ndarray) -> TurbinePoint:
+        """Return the rigid rotor of the table on the structure, as `turbine_with_signals` needs."""
+        structure, mean = self.model.structure, dict(zip(ROTOR_SIGNALS, means, strict=True))
+        thrust, torque = mean["rotor_thrust"], mean["generator_torque"] * self.rotor.torque_ratio
+        loads = replace(self._derivatives(means, self.speed), thrust=thrust, torque=torque)
+        turbine = operating_turbine(structure, self.model.tower_modes, loads, collective=False)
+        hub = heeled_rotor_frame(structure, turbine.dofs, turbine.point)
+        # The rotor turns freely, so its inertia about the shaft does not roll with the nacelle.
+        spinning = spinning_inertia(structure) * np.outer(hub.torque_row, hub.torque_row)
+        force = turbine.force - thrust * hub.thrust_row - torque * hub.torque_row
+        turbine = replace(turbine, mass=turbine.mass - spinning, force=force)
+        return TurbinePoint(matrices=with_idle_dofs(turbine, ROTOR_SIGNALS, means))
 
     def _simulate(self, wind_factor: float = 1.0, thrust_factor: float = 1.0) -> ControlledPoint:
         in_wind = RotorInWind(

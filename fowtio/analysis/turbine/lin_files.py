@@ -13,9 +13,17 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.fast7 import read_records
 from fowtio.study.case import LinearisationEntry
-from model.linearisation.load_inputs import LoadInputs, output_index
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
+from model.linearisation.load_inputs import LoadInputs
 from model.linearisation.state_space import Linearisation
-from model.linearisation.turbine import in_model_axes, mechanical_dofs
+from model.linearisation.turbine import (
+    PITCH_INPUT,
+    in_model_axes,
+    input_columns,
+    mechanical_dofs,
+    output_index,
+)
 
 FAST7 = "FAST v7"
 WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have four decimals
@@ -31,8 +39,8 @@ class LinFiles:
 
     @cached_property
     def records(self) -> list[Linearisation]:
-        """One record per azimuth, in the model's axes. SeaState came with Euler angles."""
-        return [in_model_axes(r, "SeaState" in r.modules) for r in entry_records(self.entry)]
+        """One record per azimuth, in the model's axes."""
+        return [in_model_axes(r, has_euler_angles(r)) for r in entry_records(self.entry)]
 
     @cached_property
     def inputs(self) -> LoadInputs:
@@ -46,22 +54,58 @@ class LinFiles:
 
     @cached_property
     def masses(self) -> list[np.ndarray]:
-        """At least the platform and tower rows of each record's mass matrix; empty if unknown."""
+        """The mass matrix of each record; empty if the files do not give it."""
+        if self.entry.mass == "deck":
+            return []
         if self.inputs.complete:
-            return [LoadInputs(record).mass_rows for record in self.records]
+            return [LoadInputs(record).mass for record in self.records]
         return [mass for mass in map(written_mass, self.records) if mass is not None]
 
     @property
     def mass(self) -> np.ndarray | None:
-        """Mass matrix of the first record in platform motions and tower modes, if it is known."""
-        size = len(self.inputs.point)
-        return self.masses[0][:size, :size] if self.masses else None
-
-    def mean_output(self, channel: str) -> float | None:
-        """Return the azimuth average of an output channel in its own unit, None without it."""
-        if (index := output_index(self.records[0], channel)) is None:
+        """Mass matrix of the first record in `inputs.point`, if it is known; locked rows are 0."""
+        if not self.masses:
             return None
-        return float(np.mean([record.output_point[index] for record in self.records]))
+        return reindex(self.masses[0], self.inputs.dofs, PLATFORM_DOFS + self.inputs.modes, 0, 1)
+
+    @cached_property
+    def rounding(self) -> float:
+        """The relative rounding error of the accelerations."""
+        if "M" in self.records[0].jacobians:  # the reader has computed them from M, C and K
+            return 0.0
+        record = self.records[0]
+        dofs, positions, rates = mechanical_dofs(record)
+        # The conversion to the model's axes leaves these entries as they were written.
+        kept = [k for k, dof in enumerate(dofs) if dof not in PLATFORM_DOFS[3:]]
+        values = record.A[np.ix_(np.take(rates, kept), np.take(positions, kept))].ravel()
+        exact = (n for n in range(2, 16) if all(float(f"{v:.{n}e}") == v for v in values))
+        # Half a unit of the last digit, uniformly distributed, on a typical leading digit of 2
+        return 0.15 * 10.0 ** -next(exact, 16)
+
+    @property
+    def is_ill_conditioned(self) -> bool:
+        """Whether the files have four digits or fewer, and a tower without a mass below it.
+
+        A deflected tower then accelerates its base by 0.3 to 0.4 of its top; a spar has 0.17.
+        """
+        dofs, positions, rates = mechanical_dofs(self.records[0])
+        if not {"surge", "tower_fa1"} <= set(dofs) or self.rounding < 1e-4:
+            return False
+        mode = dofs.index("tower_fa1")
+        base, top = self.records[0].A[[rates[0], rates[mode]], positions[mode]]
+        return bool(abs(base) > 0.25 * abs(top))
+
+    def blade_pitch(self, default: float) -> float:
+        """Return the blade pitch [rad] at the operating point, of an input or an output."""
+        record = self.records[0]
+        if columns := input_columns(record, f"{PITCH_INPUT}|ED Blade 1 pitch c|individual pitch"):
+            return float(record.input_point[columns[0]])
+        index = output_index(record, "Bld?Pitch1|PtchPMzc1")
+        return default if index is None else float(np.radians(record.output_point[index]))
+
+    def advice(self, openfast: str, fast7: str) -> str:
+        """Return the advice for the program that wrote the files."""
+        return fast7 if self.links(FAST7) else openfast
 
     def warning(self, text: str, remedy: str) -> Alert:
         """Return an alert that begins with the name of the files."""
@@ -123,16 +167,15 @@ def written_mass(record: Linearisation) -> np.ndarray | None:
     return sign[:, None] * record.jacobians["M"] * sign
 
 
-def record_alerts(
-    entry: LinearisationEntry, records: Sequence[Linearisation], blades: int
-) -> Iterator[Alert]:
+def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
     """Yield alerts for too few digits, omitted states, and azimuths that do not average out."""
-    first, name = records[0], span(entry.files)
-    if _is_ill_conditioned(first):
-        yield LinFiles(entry).warning(
-            "four digits are too few for a turbine without a platform, and the natural periods may"
-            " be wrong by several per cent",
-            'Linearise with OutFmt "ES17.9E3".',
+    records, name = files.records, files.name
+    first = records[0]
+    if files.is_ill_conditioned:
+        yield files.warning(
+            "four digits are too few for a turbine without a platform; its damping is uncertain,"
+            " and so are the natural periods unless EDFile gives the masses",
+            f"Linearise with {files.advice('OutFmt ES17.9E3', 'MdlOrder 2')}.",
         )
     prefixes = {state.split()[0] for state in first.state_names}
     if frozen := [module for prefix, module in _FROZEN.items() if prefix in prefixes]:
@@ -153,17 +196,9 @@ def record_alerts(
         )
 
 
-def _is_ill_conditioned(record: Linearisation) -> bool:
-    """Whether a record has OpenFAST's usual four digits, and a tower without a mass below it.
-
-    A deflected tower then accelerates its base by 0.3 to 0.4 of its top; a spar has 0.17.
-    """
-    dofs, indices, rates = mechanical_dofs(record)
-    if not {"surge", "tower_fa1"} <= set(dofs):
-        return False
-    mode = dofs.index("tower_fa1")
-    base, top = record.A[[rates[0], rates[mode]], indices[mode]]
-    return abs(base) > 0.25 * abs(top) and all(float(f"{v:.3e}") == v for v in (base, top))
+def has_euler_angles(record: Linearisation) -> bool:
+    """Return whether a record is of OpenFAST 4 or later, by its modules and inputs."""
+    return "SeaState" in record.modules or bool(input_columns(record, "AD Extended input"))
 
 
 def deck_beside(file: Path) -> Path | None:

@@ -1,541 +1,564 @@
-"""The turbine of linearisation files, after subtracting hydrodynamics and moorings."""
+"""The turbine of linearisation files, whatever else they contain.
+
+`model.linearisation.separation` needs the masses, the damping and the mean load of the support
+wherever the tower-base loads are not outputs. The deck that made the files, or else the study,
+supplies candidates for them, and the files decide between these.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import replace
-from pathlib import Path
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from itertools import combinations
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert
-from fowtio.analysis.turbine.lin_files import (
-    FAST7,
-    SPEED_TOLERANCE,
-    deck_beside,
-    entry_records,
-    record_alerts,
-    span,
-    written_mass,
-)
-from fowtio.analysis.turbine.subtracted_parts import has_ballast, subtracted_parts
-from fowtio.analysis.turbine.tabulated import with_structure
+from fowtio.alerts import Alert
+from fowtio.analysis.turbine.lin_files import FAST7, LinFiles, record_alerts
+from fowtio.analysis.turbine.structure import CONTENTS, Below, KnownTurbine, possible_masses
 from fowtio.analysis.turbine_point import TurbinePoint
-from fowtio.deck.aerodyn import read_aerodynamics
-from fowtio.deck.deck import Deck, read_deck
-from fowtio.deck.turbine.elastodyn import ElastoDyn
-from fowtio.errors import FormatError, ModelError
-from fowtio.formats.openfast.input import read_input
-from fowtio.study.case import LinearisationEntry
-from model.aero.performance import RotorDerivatives, rotor_frame
-from model.aero.tower import with_tower_drag
-from model.conventions import PLATFORM_DOFS, platform_indices
-from model.dynamics.force import ConstantMatrices, widen
+from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass
+from model.dynamics.dofs import platform_rotation, reindex
+from model.dynamics.force import ConstantMatrices
+from model.linearisation import separation
 from model.linearisation.blade_inputs import sensitivity, wind_from_blade_inputs
-from model.linearisation.rotor import linearised_rotor_point
-from model.linearisation.state_space import Linearisation
-from model.linearisation.turbine import (
-    SecondOrder,
-    has_load_inputs,
-    in_model_axes,
-    mechanical_dofs,
-    second_order,
-    turbine_of_linearisation,
-    with_mass,
-)
-from model.structure.contributions import platform_contribution, turbine_contribution
-from model.structure.flexible import finite_step_stiffness, mass_and_weight
+from model.linearisation.derivatives import PITCH, TORQUE, WIND, Derivatives
+from model.linearisation.load_inputs import TOWER_BASE_LOADS
+from model.linearisation.mbc import mean_mass
+from model.linearisation.mean_load import MeanLoads
+from model.linearisation.rotor import FreeRotor
+from model.linearisation.separation import Separation
+from model.linearisation.turbine import GENERATOR, fixed_frame, second_order
 from model.structure.frame import Frame, displaced_point
-from model.structure.tower import TOWER_MODES, top_position
-from model.structure.turbine import (
-    TurbineMatrices,
-    TurbineStructure,
-    condense,
-    mounted,
-    structural_matrices,
-    tower_top_motion,
-)
-from model.values import differences
+from model.structure.tower import TOWER_MODES
+from model.structure.turbine import ControlInputs, TurbineMatrices, mounted
 
-PITCH_TOLERANCE = 0.5  # deg
-MASS_TOLERANCE = 0.01
-TOWER_TOLERANCE = 0.1  # of its stiffness; gravity and air change it by up to 5 %
+# Differences between mass matrices, relative to that of the turbine
+SAME_MASS = 0.02  # four digits of a whole floater leave 0.015
+MAX_MISFIT = 0.1  # of the support's mass, where it cannot be measured
+MAX_ADJUSTMENT = 0.35  # another tower under the same rotor; more is another turbine
+NEGLIGIBLE = 1e-3
+FLOATER_RTOL = 0.2  # of a stiffness; it changes a natural period by 10 %
 SLOWEST_HELD = 0.5  # rad/s; a softer degree of freedom cannot be condensed statically
 
+Floater = Callable[[Sequence[float]], Sequence[ConstantMatrices]]
+"""Returns the parts of a floater about the origin, the platform first, at an offset (6,)."""
 
-def linearised_turbine(
-    entry: LinearisationEntry, deck: Deck, by_blades: bool = False
-) -> TurbinePoint:
-    """Read the turbine from the OpenFAST or FAST v7 linearisation files of one wind speed.
 
-    Parameters
+@dataclass(frozen=True, eq=False)
+class Candidates:
+    """What files may contain. Those at lower wind speeds add what they were found to contain.
+
+    Attributes
     ----------
-    deck : Deck
-        The study's deck, used if the entry names none.
+    certain : bool
+        Whether `turbine` and `floater` are those of the deck that made the files.
+    """
+
+    turbine: KnownTurbine
+    floater: Floater
+    certain: bool = False
+    masses: list[Below] = field(default_factory=list)
+    damping: list[np.ndarray] = field(default_factory=list)
+
+
+@dataclass(frozen=True, eq=False)
+class LinearisedTurbine:
+    """The turbine in the files of one wind speed.
+
+    Its attributes raise ValueError if the study must add or correct something.
+
+    Attributes
+    ----------
     by_blades : bool
         Take the wind gradients and the rotational sampling from the blade node inputs.
-
-    Raises
-    ------
-    FormatError
-        The files do not match the study or the deck.
-    ModelError
-        The matrices cannot be recovered.
     """
-    records, lin_deck, parts, notes = _checked_records(entry, deck)
-    try:
-        turbine, more = _turbine_alone(entry, records, *_at_reference(lin_deck, parts), by_blades)
-        turbine, free = without_free_dofs(turbine)
-        height = lin_deck.elastodyn.structure.reference_point[2]
-        turbine = replace(mounted(turbine, Frame((0.0, 0.0, height))), frame=Frame())
-        notes += tower_alerts(entry, turbine, lin_deck.elastodyn)
-    except ValueError as error:
-        raise ModelError(str(error)) from None
-    more += free
-    own = deck.elastodyn.structure
-    original = _as_linearised(own, lin_deck.elastodyn.structure)
-    if changed := differences(original, own):
-        turbine = with_structure(turbine, original, own)
-        more.append(f"{', '.join(changed)} taken from the study's deck instead of LinDeck")
-    notes += [f"{span(entry.files)}: {note}" for note in more]
-    turbine = replace(turbine, wind_speed=entry.wind_speed)
-    return TurbinePoint(matrices=turbine, notes=tuple(notes), subtracted_parts=parts)
 
+    files: LinFiles
+    candidates: Candidates
+    by_blades: bool = False
+    _notes: list[str | Alert] = field(default_factory=list, init=False)
 
-def _as_linearised(own: TurbineStructure, linearised: TurbineStructure) -> TurbineStructure:
-    """Return a study's structure with the tower properties and top masses that were linearised."""
-    tower = replace(
-        linearised.tower,
-        base_height=own.tower.base_height,
-        top_height=own.tower.top_height,
-        modes=own.tower.modes,
-    )
-    rotor = replace(own.rotor, hub_mass=linearised.rotor.hub_mass)
-    return replace(own, tower=tower, nacelle=linearised.nacelle, rotor=rotor)
+    @cached_property
+    def point(self) -> TurbinePoint:
+        """The turbine with rotor speed and blade pitch held, about its base at still water."""
+        turbine = self._matrices
+        if GENERATOR in turbine.dofs:
+            turbine = turbine.with_dofs(tuple(dof for dof in turbine.dofs if dof != GENERATOR))
+        removed = self._removed_parts()
+        contents = CONTENTS[self._masses[1].contents]
+        names = "; ".join(part.name for part in removed) or "nothing"
+        notes = [f"contains {contents}; removed: {names}", *self._notes, *self._floater_alerts()]
+        notes = [f"{self.files.name}: {n}" if isinstance(n, str) else n for n in notes]
+        notes += record_alerts(self.files, self._known.structure.rotor.blades)
+        return TurbinePoint(matrices=turbine, notes=tuple(notes), subtracted_parts=removed)
 
-
-def linearised_rotor(
-    entry: LinearisationEntry, deck: Deck
-) -> tuple[RotorDerivatives, list[str | Alert]]:
-    """Return thrust and torque of a linearisation whose generator turns freely, with notes.
-
-    Parameters
-    ----------
-    deck : Deck
-        The study's, used where the entry names none.
-
-    Raises
-    ------
-    FormatError
-        For files that do not fit the study or the deck, or lack the inputs.
-    ModelError
-        When the matrices cannot be recovered.
-    """
-    records, lin_deck, parts, notes = _checked_records(entry, deck)
-    lin_deck, parts = _at_reference(lin_deck, parts)
-    structure, record = lin_deck.elastodyn.structure, records[0]
-    drivetrain = read_input(lin_deck.elastodyn.path)
-    torque_ratio = drivetrain.number("GBRatio", 1.0) * 100 / drivetrain.positive("GBoxEff", 100.0)
-    inputs = zip(record.input_names, record.input_point, strict=True)
-    torque = next((v for name, v in inputs if name.startswith("ED Generator torque")), None)
-    try:
-        linearised, _ = _in_second_order(entry, records, lin_deck, parts)
-    except ValueError as error:
-        raise ModelError(str(error)) from None
-    if linearised.pitch_force is None or linearised.wind_force is None or torque is None:
-        raise FormatError(
-            record.source,
-            expected="inputs for wind, collective blade pitch and generator torque",
-            found=f"{len(record.input_names)} inputs, not all of these",
-            hint="Linearise with LinInputs 1",
+    @cached_property
+    def rotor(self) -> FreeRotor:
+        """The turbine with its generator free, for a closed loop."""
+        derivatives, turbine = self._derivatives, self._matrices
+        needed = {
+            "a free generator": GENERATOR in turbine.dofs,
+            "the blade pitch as an input": turbine.controls is not None,
+            "the generator torque as an input": derivatives.input_point(TORQUE) is not None,
+        }
+        if missing := [name for name, present in needed.items() if not present]:
+            advice = self.files.advice("LinInputs 1", "CntrlInpt 3,4")
+            raise ValueError(
+                f"a closed loop needs {' and '.join(missing)} in {self.files.name}; linearise with"
+                f" GenDOF True and {advice}"
+            )
+        by_torque = reindex(self._separation.forces[:, TORQUE], derivatives.dofs, turbine.dofs)
+        return FreeRotor(
+            turbine=turbine,
+            structure=self._known.structure,
+            by_torque=by_torque @ self._to_still_water.motion(turbine.dofs),
+            generator_torque=derivatives.input_point(TORQUE) or 0.0,
+            thrust=self._mean_load[1],
         )
-    turbine = turbine_of_linearisation(linearised, parts, source=span(entry.files))
-    modes = [d for d in turbine.dofs if d in TOWER_MODES]
-    bent = [turbine.point[turbine.dofs.index(d)] for d in modes]
-    turbine = replace(turbine, wind_speed=entry.wind_speed)
-    if lin_deck.blades is not None and (tower := read_aerodynamics(lin_deck).tower) is not None:
-        turbine = with_tower_drag(turbine, structure, tower, -lin_deck.air_density)  # subtracts it
-    rotor = linearised_rotor_point(
-        turbine,
-        linearised.pitch_force,
-        rotor_frame(structure, modes, bent).axis,
-        pitch=blade_pitch(record, lin_deck.elastodyn.blade_pitch),
-        torque=float(torque) * torque_ratio,
-    )
-    return rotor, [*notes, *tower_alerts(entry, without_free_dofs(turbine)[0], lin_deck.elastodyn)]
 
+    @property
+    def _known(self) -> KnownTurbine:
+        return self.candidates.turbine
 
-def deck_second_order(records: Sequence[Linearisation], path: Path) -> SecondOrder:
-    """Return M, B and K of all that was linearised, with the mass of the deck that made the files.
+    @property
+    def _to_still_water(self) -> Frame:
+        return Frame((0.0, 0.0, float(self._known.structure.reference_point[2])))
 
-    Raises FormatError or ValueError if the deck does not match the files or gives no mass.
-    """
-    files, speed = tuple(Path(r.source) for r in records), records[0].wind_speed or 0.0
-    entry = LinearisationEntry(wind_speed=speed, files=files, deck=path, mass="deck")
-    return _in_second_order(entry, *_checked_records(entry, read_deck(path))[:3])[0]
+    @cached_property
+    def _parts(self) -> list[ConstantMatrices]:
+        """The parts of the candidate floater at the operating point, about the reference point."""
+        reference = self._known.structure.reference_point
+        offset = displaced_point(-reference, self.files.inputs.point[:6])[0]
+        origin = Frame(tuple(-reference))
+        return [replace(p, **origin.equations(p)) for p in self.candidates.floater(offset.tolist())]
 
+    # --- masses -----------------------------------------------------------------------------------
 
-def _checked_records(
-    entry: LinearisationEntry, deck: Deck
-) -> tuple[list[Linearisation], Deck, tuple[ConstantMatrices, ...], list[str | Alert]]:
-    """Records in the model's axes, their deck, its parts beside the turbine, and notes."""
-    records = entry_records(entry)
-    lin_deck, notes = _deck_of(entry, deck, records[0])
-    _check_modules(records[0], lin_deck)
-    _check_alignment(lin_deck)
-    notes += _check_operating_point(entry, records, lin_deck)
-    euler_angles = FAST7 not in records[0].modules and read_input(lin_deck.path).has("CompSeaSt")
-    records = [in_model_axes(record, euler_angles) for record in records]
-    reference = lin_deck.elastodyn.structure.reference_point
-    offset, _ = displaced_point(
-        -reference, lin_deck.elastodyn.locked_offset + _platform_offset(records)
-    )
-    return records, lin_deck, subtracted_parts(lin_deck, offset.tolist()), notes
+    @cached_property
+    def _derivatives(self) -> Derivatives:
+        files = self.files
+        mean = fixed_frame(files.records, self._known.structure.rotor.blades)
+        return Derivatives(mean, files.entry.wind_speed, files.rounding)
 
+    @cached_property
+    def _masses(self) -> tuple[Separation, Below]:
+        """The files with the expected mass matrix of the turbine, and the masses below it."""
+        files = self._derivatives
+        dofs, r = files.rigid_dofs, len(files.rigid_dofs)
+        point, azimuth = files.point[:r], self.files.records[0].azimuth
+        expected = self._known.mass(dofs, point, azimuth)
+        masses = self.files.masses or self._known.masses(self.files)
+        mass = mean_mass(self.files.records, masses, self._known.structure.rotor.blades)
+        mass = files.extended(mass, 0, 1)
+        locked = ~np.outer(files.free[:r], files.free[:r])
+        mass[:r, :r][locked] = expected[locked]
+        alone = Separation(
+            files=files,
+            structure=self._known.local,
+            mass=mass,
+            mass_slopes=self._known.mass_slopes(dofs, point, azimuth),
+            support_mass=np.zeros((6, 6)),
+        )
+        if self.files.masses:
+            support = mass[:6, :6] - expected[:6, :6]
+            if _relative_size(support, expected[:6, :6]) < SAME_MASS:
+                support = np.zeros((6, 6))
+            mass[:6, :6] -= support
+            below = self._named_mass(support)
+        else:
+            below = self._best_mass(alone)
+        declared = self.files.entry.contents
+        if declared not in ("auto", below.contents):
+            raise ValueError(
+                f"Contents is {declared}, but the mass in {self.files.name} is that of"
+                f" {CONTENTS[below.contents]}; set it to {below.contents} or auto"
+            )
+        return replace(alone, support_mass=below.mass(point[:6])), below
 
-def _at_reference(
-    deck: Deck, parts: Sequence[ConstantMatrices]
-) -> tuple[Deck, tuple[ConstantMatrices, ...]]:
-    """Move the origin of structure and parts to ElastoDyn's reference point, that of the states."""
-    elastodyn, point = deck.elastodyn, deck.elastodyn.structure.reference_point
+    @cached_property
+    def _possible_masses(self) -> list[Below]:
+        """The masses of the floater, of earlier files, and of the platform in ElastoDyn's file."""
+        added = sum((part.mass for part in self._parts[1:]), np.zeros((6, 6)))
+        masses = possible_masses(self.files, self._parts[0].mass, added) + self.candidates.masses
+        if self._known.elastodyn is not None:
+            body = self._known.elastodyn.structure.platform
+            platform = rigid_mass(body.mass, body.centre, body.inertia)
+            platform = move_matrix(platform, self._known.structure.reference_point)
+            masses += possible_masses(self.files, platform, added)
+        return masses
 
-    def moved(structure: TurbineStructure) -> TurbineStructure:
-        base, top = np.array([structure.tower.base_height, structure.tower.top_height]) - point[2]
+    def _named_mass(self, support: np.ndarray) -> Below:
+        """Return the nearest candidate with a platform that makes up a measured mass (6, 6)."""
+        if not support.any():
+            return self._possible_masses[0]
+        point, free = self._derivatives.point[:6], self._derivatives.free[:6]
+        # Added mass differs between the directions, whereas the mass of a platform does not.
+        isotropic = np.ptp(np.diag(support)[:3][free[:3]]) < NEGLIGIBLE * support[0, 0]
+        wet = [below for below in self._possible_masses if below.contents == "system"]
+        below = self._possible_masses[1] if isotropic or not wet else wet[0]
+        support = np.where(np.outer(free, free), support, below.mass(point))
+        turn = platform_rotation(PLATFORM_DOFS, self.files.inputs.axes)
+        below = below._replace(platform=turn.T @ (support - below.added) @ turn)
+        self.candidates.masses.append(below)
+        return below
+
+    def _best_mass(self, alone: Separation) -> Below:
+        """Return the candidate with which the elastic forces of the tower are internal."""
+        files, point = self.files, self._derivatives.point[:6]
+        if not files.inputs.modes:
+            return self._stated_mass()
+
+        def misfit(below: Below) -> float:
+            return replace(alone, support_mass=below.mass(point)).misfit
+
+        below = min(self._possible_masses, key=lambda b: max(misfit(b), SAME_MASS / 4))
+        if below.contents == "turbine" and misfit(below) < MAX_ADJUSTMENT:
+            return below  # the misfit is that of the turbine's mass, which is adjusted
+        if misfit(below) < SAME_MASS or alone.measured[[0, 4]].all():
+            return below
+        remedy = (
+            "Check the turbine, and for a whole floater PtfmMass, PtfmCM, PtfmIner and HydroFile."
+            f" Otherwise, linearise with {files.advice('LinInputs 2', 'MdlOrder 2')}, or with the"
+            " tower-base loads as outputs"
+        )
+        if misfit(below) > MAX_MISFIT:
+            raise ValueError(
+                f"{files.name} has no mass matrix, and fits that of the study's turbine neither"
+                f" alone nor with the platform. {remedy}"
+            )
+        text = (
+            f"the study's masses fit the files only within {misfit(below):.0%}, which changes the"
+            " natural periods of pitch and tower"
+        )
+        self._notes.append(files.warning(text, f"{remedy}."))
+        return below
+
+    def _stated_mass(self) -> Below:
+        """Return the masses below a rigid tower, which the accelerations do not reveal."""
+        wanted = self.files.entry.contents
+        if self.files.moored or (self.candidates.certain and wanted == "auto"):
+            wanted = "system" if self.files.links("HydroDyn", FAST7) else "dry"
+        for below in self._possible_masses:
+            if below.contents == wanted:
+                return below
+        possible = dict.fromkeys(below.contents for below in self._possible_masses)
+        raise ValueError(
+            f"Contents is {wanted}: {self.files.name} has neither a mass matrix nor a tower mode,"
+            f" so state what it contains ({', '.join(possible)})"
+        )
+
+    @cached_property
+    def _separation(self) -> Separation:
+        """The files with the mass matrix of the turbine that was linearised."""
+        expected = self._masses[0]
+        fitted, r = expected.with_fitted_mass(), len(self._derivatives.rigid_dofs)
+        if self.files.masses:  # their sum is known
+            change = fitted.mass[:6, :6] - expected.mass[:6, :6]
+            fitted = replace(fitted, support_mass=fitted.support_mass - change)
+        point = self._derivatives.point[:r]
+        known = self._known.mass(self._derivatives.rigid_dofs, point)
+        difference = _relative_size(fitted.mass[:r, :r] - known, known)
+        if difference > MAX_ADJUSTMENT:
+            raise ValueError(
+                f"the masses of the turbine in {self.files.name} differ from those of the study by"
+                f" {difference:.0%}; use files and ElastoDyn input (EDFile) of the same turbine"
+            )
+        if difference > SAME_MASS and self._known.structure.rotor.blades > 2:
+            text = (
+                f"the masses of the linearised turbine differ from those of the study's by up to"
+                f" {difference:.0%}. Load cases with these files use the linearised turbine"
+            )
+            remedy = "Check that the files and ElastoDyn's input are of the same tower and rotor."
+            self._notes.append(self.files.warning(text, remedy))
+        return fitted
+
+    # --- damping ----------------------------------------------------------------------------------
+
+    @cached_property
+    def _unseparated(self) -> TurbineMatrices:
+        """The equations, still with the support's damping in the rows that no output measures."""
+        separated, files = self._separation, self._derivatives
+        forces = separated.forces * files.free[:, None]
+        controls = None
+        if files.input_point(PITCH) is not None:
+            controls = ControlInputs.of_pitch(self.files.blade_pitch(np.nan), forces[:, PITCH])
+        return TurbineMatrices(
+            dofs=files.dofs,
+            mass=separated.mass,
+            damping=-forces[:, files.velocities],
+            stiffness=separated.stiffness,
+            force=np.zeros(len(files.dofs)),
+            point=files.point,
+            wind_force=forces[:, WIND],
+            wind_speed=files.wind_speed,
+            rotor_speed=files.record.rotor_speed,
+            controls=controls,
+            source=self.files.name,
+        )
+
+    @cached_property
+    def _damping(self) -> np.ndarray:
+        """The damping (q, q) of the turbine alone."""
+        files, separated = self._derivatives, self._separation
+        damping, r = np.array(self._unseparated.damping), len(files.rigid_dofs)
+        if files.wind_speed == 0:
+            self.candidates.damping.append(_symmetric(self._total_damping))
+            # In calm air, only gyroscopic terms involve the platform motions.
+            tower = damping[6:r, 6:r].copy()
+            damping[:r, :r] -= _symmetric(damping[:r, :r])
+            damping[6:r, 6:r] = tower
+        elif files.is_supported and self.files.is_ill_conditioned:
+            damping[:6, :6] = self._estimated_damping()
+            damping[6:r, [0, 4]] = damping[[0, 4], 6:r].T  # fore-aft damping is nearly symmetric
+        elif files.is_supported and not separated.measured[files.free[:6]].all():
+            damping[:6, :6] -= separated.unmeasured(self._support_damping())
+        return damping * np.outer(files.free, files.free)
+
+    @property
+    def _total_damping(self) -> np.ndarray:
+        """The damping (6, 6) of turbine and support in the platform motions."""
+        separated = self._separation
+        accelerations = self._derivatives.accelerations[:, self._derivatives.velocities][:, :6]
+        return -separated.mass[:6] @ accelerations - separated.support_mass @ accelerations[:6]
+
+    @cached_property
+    def _gust_force(self) -> np.ndarray:
+        """The load (6,) per m/s of wind that a motion of the rotor causes."""
+        turbine, along = self._unseparated, self._separation.hub.translation[0]
+        has_input = self._derivatives.input_point(WIND) is not None
+        # FAST v7's derivatives with respect to wind and to velocities differ by up to a half.
+        if "tower_fa1" in turbine.dofs and (self.files.links(FAST7) or not has_input):
+            return along[:6] * turbine.damping[0, 6] / along[6]
+        return turbine.wind_force[:6]
+
+    def _support_damping(self) -> np.ndarray:
+        """Return the candidate (6, 6) that leaves the damping of a rotor, or else an estimate."""
+        files, separated, declared = self.files, self._separation, self.files.entry.damping
+        terms = [part.damping for part in self._parts if part.damping.any()]
+        sums = [
+            sum(some, np.zeros((6, 6)))
+            for count in range(len(terms), -1, -1)
+            for some in combinations(terms, count)
+        ]
+        if self.candidates.certain and declared is None and not files.links(FAST7):
+            return sums[0]
+        total, free = self._unseparated.damping[:6, :6], self._derivatives.free[:6]
+        for damping in [*self.candidates.damping, *sums] if declared is None else [declared]:
+            rest = total - separated.unmeasured(damping)
+            slope = self._gust_force[0] or rest[0, 0]
+            if separation.is_rotor_damping(rest, slope, self._known.local.hub_height, free):
+                return damping
+        estimate = self._total_damping - self._estimated_damping()
+        values = " ".join(f"{value:.3g}" for value in np.diag(estimate) * free)
+        if declared is not None:
+            raise ValueError(f"LinDamping is wrong: {files.name} has about {values}")
+        text = f"the damping below the tower is estimated as {values} (SI) and removed"
+        remedy = "For exact values, make all six tower-base loads outputs, or give LinDamping."
+        self._notes.append(
+            text if separated.measured[[0, 4]].all() else files.warning(text, remedy)
+        )
+        return total - self._estimated_damping()
+
+    def _estimated_damping(self) -> np.ndarray:
+        if not self._gust_force[0]:
+            raise ValueError(
+                f"LinDamping is missing or wrong: {self.files.name} has more damping than a rotor;"
+                " give the linear damping of the linearised platform"
+            )
+        total, radius = self._unseparated.damping[:6, :6], self._known.local.rotor.diameter / 2
+        return separation.estimated_rotor_damping(total, self._gust_force, radius)
+
+    # --- mean loads -------------------------------------------------------------------------------
+
+    @cached_property
+    def _mean_loads(self) -> MeanLoads:
+        wind_force = self._unseparated.wind_force
+        if self._derivatives.input_point(WIND) is None:
+            wind_force = self._damping[:, 0]  # moving upwind is the same as more wind
+            if self._derivatives.wind_speed:
+                self._notes.append("no wind input; the wind force follows from the surge damping")
+        return MeanLoads(
+            separation=self._separation,
+            damping=self._damping,
+            wind_force=wind_force,
+            support_force=self._support_force(),
+        )
+
+    def _support_force(self) -> np.ndarray | None:
+        """Return the load (6,) of everything but the tower on the platform, if it is known."""
+        below, point = self._masses[1], self._derivatives.point[:6]
+        gravity = self._known.structure.gravity
+        if not self._derivatives.is_supported:
+            return -gravity * self._separation.support_mass[:, 2]
+        if below.contents != "system" and not self.candidates.certain:
+            return None
+        platform, *others = self._parts
+        weight = -gravity * Below("dry", platform.mass, np.zeros((6, 6))).mass(point)[:, 2]
+        return weight + sum(p.force - p.stiffness @ (point - p.point) for p in others)
+
+    @cached_property
+    def _mean_load(self) -> tuple[np.ndarray, float, float]:
+        """The generalised forces (q,) at the operating point, and the rotor's thrust and torque."""
+        loads, files = self._mean_loads, self._derivatives
+        balanced = np.zeros(6, bool)
+        if files.wind_speed == 0:
+            force = loads.force(0.0, 0.0, balanced)
+            force[:6] = loads.model[:6, 0]
+            return force, 0.0, 0.0
+        balanced = self._balanced_components()
+        surge = (loads.balance[0] - loads.model[0, 0]) / loads.model[0, 1]
+        thrusts = (self.files.entry.thrust, loads.rotor_thrust, loads.base_thrust)
+        thrust = _first_known(*thrusts, surge if balanced[0] else None)
+        if np.isnan(thrust):
+            thrust = self._estimated_thrust()
+        elif files.mean_acceleration is None or not (balanced | loads.separation.measured)[0]:
+            self._notes.append(
+                f"the mean loads are those of a thrust of {thrust / 1e3:.4g} kN, without the drag"
+                " of the tower and the moment of wind shear"
+            )
+        roll = (loads.balance[3] - loads.model[3] @ [1.0, thrust, 0.0]) / loads.model[3, 2]
+        torque = _first_known(loads.torque(thrust), roll if balanced[3] else None)
+        if np.isnan(torque):
+            self._notes.append("the mean rotor torque is omitted; make RotTorq an output")
+            torque = 0.0
+        return loads.force(thrust, torque, balanced), thrust, torque
+
+    def _balanced_components(self) -> np.ndarray:
+        """Return the loads (6,) that the equation of motion of the support gives reliably."""
+        loads, files = self._mean_loads, self._derivatives
+        if np.isnan(loads.balance).any():
+            return np.zeros(6, bool)
+        # In heave, a small error of the buoyancy would exceed the aerodynamic force.
+        components = files.free[:6] & (np.arange(6) != 2)
+        if self.candidates.certain or not files.is_supported:
+            return components
+        # The study's floater may differ from the linearised one. If it does not, the force that it
+        # resists acts at the hub, or a little lower with the drag of the tower.
+        aerodynamic = loads.balance - loads.model[:6, 0]
+        height = aerodynamic[4] / aerodynamic[0] / loads.model[4, 1] * loads.model[0, 1]
+        return components & np.isin(range(6), [0, 4]) & (0.85 < height < 1.1)
+
+    def _estimated_thrust(self) -> float:
+        """Return the thrust of FAST v7 files without a usable output, with a warning."""
+        files, thrust = self.files, self._mean_loads.thrust_from_slopes
+        outputs = files.advice(
+            f"{TOWER_BASE_LOADS[0]} and {TOWER_BASE_LOADS[4]} among the outputs",
+            "RotThrust among the outputs and, if the blades are flexible, CalcStdy True",
+        )
+        remedy = f"Give Thrust in table NLin, or linearise with {outputs}"
+        if not files.links(FAST7) or np.isnan(thrust):
+            raise ValueError(f"Thrust is missing: {files.name} does not determine it. {remedy}")
+        text = (
+            f"the mean thrust is estimated from its derivatives as {thrust / 1e3:.3g} kN, so the"
+            " mean position and loads may be wrong by 10 %"
+        )
+        self._notes.append(files.warning(text, f"{remedy}."))
+        return thrust
+
+    # --- equations --------------------------------------------------------------------------------
+
+    @cached_property
+    def _matrices(self) -> TurbineMatrices:
+        """The turbine in the motions that were linearised, about its base at still water."""
+        loads, separated, files = self._mean_loads, self._separation, self._derivatives
+        force, thrust, torque = self._mean_load
+        turbine = replace(
+            self._unseparated, damping=self._damping, force=force, wind_force=loads.wind_force
+        )
+        stiffness, r = np.array(turbine.stiffness), len(files.rigid_dofs)
+        acceleration = loads.accelerations @ [1.0, thrust, torque]
+        stiffness[:r, 6:r] -= separated.inertial_stiffness(acceleration)
+        stiffness[:, :6] = separation.rigid_body_stiffness(turbine, separated.structure.gravity)
+        turbine = replace(turbine, stiffness=stiffness)
+        if self.by_blades and files.wind_speed:
+            turbine = self._with_blade_inputs(turbine)
+        turbine = replace(mounted(turbine, self._to_still_water), frame=Frame())
+        # Without a spring, a degree of freedom above the tower cannot be condensed statically.
+        soft = np.diag(turbine.stiffness) < SLOWEST_HELD**2 * np.diag(turbine.mass)
+        kept = (*PLATFORM_DOFS, *TOWER_MODES, GENERATOR)
+        held = [d for d, loose in zip(turbine.dofs, soft, strict=True) if loose and d not in kept]
+        if held:
+            self._notes.append(f"locked for lack of stiffness: {', '.join(held)}")
+        return turbine.with_dofs(tuple(dof for dof in files.free_dofs if dof not in held))
+
+    def _with_blade_inputs(self, turbine: TurbineMatrices) -> TurbineMatrices:
+        """Take the wind gradients and the rotational sampling from the blade node inputs."""
+        files, separated = self._derivatives, self._separation
+        mass = separated.mass + np.pad(separated.support_mass, (0, len(files.dofs) - 6))
+        whole = second_order(files.record, reindex(mass, files.dofs, files.free_dofs, 0, 1))
+        wind = wind_from_blade_inputs(self.files.records, whole, separated.structure.rotor.blades)
+        self._notes.append(
+            f"wind gradients and rotational sampling from the inputs of {len(wind.radius)} nodes"
+            " per blade"
+        )
+        sampling = sensitivity(wind, turbine.rotor_speed)
         return replace(
-            structure,
-            tower=replace(structure.tower, base_height=base, top_height=top),
-            platform=replace(structure.platform, centre=structure.platform.centre - point),
-            reference_point=np.zeros(3),
+            turbine, gradient_force=files.extended(wind.gradient_force), sampling=sampling
         )
 
-    elastodyn = replace(
-        elastodyn,
-        structure=moved(elastodyn.structure),
-        own_structure=moved(elastodyn.own_structure),
-    )
-    origin = Frame(tuple(-point))
-    return replace(deck, elastodyn=elastodyn), tuple(
-        replace(p, **origin.equations(p)) for p in parts
-    )
+    # --- what was removed -------------------------------------------------------------------------
 
+    @cached_property
+    def _support_stiffness(self) -> np.ndarray:
+        """The stiffness (6, 6) of the support, with the error of ElastoDyn's rotation step."""
+        files, separated = self._derivatives, self._separation
+        if not files.is_supported:
+            return np.zeros((6, 6))
+        accelerations = files.accelerations[:, :6]
+        total = -separated.mass[:6] @ accelerations - separated.support_mass @ accelerations[:6]
+        turbine = replace(self._unseparated, damping=self._damping, force=self._mean_load[0])
+        own = separation.rigid_body_stiffness(turbine, separated.structure.gravity)[:6]
+        return (total - own) * np.outer(files.free[:6], files.free[:6])
 
-def _check_alignment(lin_deck: Deck) -> None:
-    """The matrices must be those of a turbine along x, because a load case rotates them."""
-    if abs(yaw := np.degrees(lin_deck.condition.nacelle_yaw)) > 1.0:
-        hint = "Linearise with nacelle and wind along x, and give WindDir in the study"
-        raise FormatError(lin_deck.elastodyn.path, None, "NacYaw 0", f"{yaw:g} deg", hint)
-
-
-def _in_second_order(
-    entry: LinearisationEntry,
-    records: list[Linearisation],
-    lin_deck: Deck,
-    parts: Sequence[ConstantMatrices],
-) -> tuple[SecondOrder, bool]:
-    """Second-order form of records, and whether its mass comes from the deck."""
-    from_deck = _takes_mass_from_deck(entry, records[0], lin_deck)
-    if from_deck:
-        records = _with_deck_mass(records, lin_deck, parts)
-    structure = lin_deck.elastodyn.structure
-    return second_order(
-        records, _top_position(structure, records), structure.rotor.blades
-    ), from_deck
-
-
-def _turbine_alone(
-    entry: LinearisationEntry,
-    records: list[Linearisation],
-    lin_deck: Deck,
-    parts: Sequence[ConstantMatrices],
-    by_blades: bool,
-) -> tuple[TurbineMatrices, list[str]]:
-    """Turbine of records less the other parts of their deck, and notes."""
-    structure, notes = lin_deck.elastodyn.structure, []
-    linearised, from_deck = _in_second_order(entry, records, lin_deck, parts)
-    if from_deck and entry.deck is None:
-        notes.append(f"mass matrix from the structural data of {lin_deck.path.name}")
-    turbine = turbine_of_linearisation(
-        linearised,
-        parts,
-        source=span(entry.files),
-        gravity=None if from_deck else lin_deck.gravity,
-        rigid_mass=_rigid_mass(lin_deck, linearised.dofs, linearised.point),
-        hub_motion=hub_motion(structure, linearised.dofs),
-    )
-    if linearised.wind_force is None and entry.wind_speed > 0:
-        notes.append("no wind input; the wind force follows from the aerodynamic surge damping")
-    if has_ballast(lin_deck):
-        turbine = _with_structural_weight(turbine, structure)
-        notes.append(
-            "HydroDyn's linearised restoring of filled members is incorrect, so the stiffness of"
-            " the turbine in the platform motions is computed from its weight"
-        )
-    if by_blades:
-        turbine, note = with_blade_inputs(turbine, records, linearised, structure.rotor.blades)
-        notes.append(note)
-    return turbine, notes
-
-
-def with_blade_inputs(
-    turbine: TurbineMatrices, records: Sequence[Linearisation], whole: SecondOrder, blades: int
-) -> tuple[TurbineMatrices, str]:
-    """Take the wind gradients and the rotational sampling from the blade node inputs."""
-    wind = wind_from_blade_inputs(records, whole, blades)
-    sampling = sensitivity(wind, whole.rotor_speed)
-    note = (
-        f"wind gradients and rotational sampling from the inputs of {len(wind.radius)} nodes per"
-        " blade"
-    )
-    return replace(turbine, gradient_force=wind.gradient_force, sampling=sampling), note
-
-
-def hub_motion(structure: TurbineStructure, dofs: Sequence[str]) -> np.ndarray:
-    """Translation of the hub in platform motions and tower modes.
-
-    Parameters
-    ----------
-    dofs : sequence of str
-        Others than platform motions and tower modes are passed over.
-
-    Returns
-    -------
-    (3, r) array
-    """
-    rigid = [d for d in dofs if d in PLATFORM_DOFS + TOWER_MODES]
-    return tower_top_motion(structure, rigid, structure.rotor.apex)[:3]
-
-
-# --- files and the deck that made them ------------------------------------------------------------
-
-
-def _deck_of(
-    entry: LinearisationEntry, deck: Deck, record: Linearisation
-) -> tuple[Deck, list[str | Alert]]:
-    """Deck that made a linearisation: the one named, the one beside it, or the study's own."""
-    if entry.deck is not None:
-        return read_deck(entry.deck), []
-    source = span(entry.files)
-    if FAST7 in record.modules:
-        dry = replace(deck, hydrodyn=None, mooring=None, mooring_path=None)
-        return dry, [
-            f"{source}: no LinDeck named, taken as made with the study's turbine and platform, "
-            "without water and moorings"
+    def _floater_alerts(self) -> Iterator[Alert]:
+        """Compare the stiffness that was removed from a whole floater with its replacement."""
+        if not self.files.moored or self.candidates.certain:
+            return
+        replacement = np.sum([np.diag(part.stiffness) for part in self._parts], axis=0)
+        pairs = zip(PLATFORM_DOFS, np.diag(self._support_stiffness), replacement, strict=True)
+        changed = [
+            f"{dof} {removed:.3g} by {added:.3g}"
+            for dof, removed, added in pairs
+            if removed and abs(added - removed) > FLOATER_RTOL * abs(removed)
         ]
-    if beside := deck_beside(entry.files[0]):
-        return read_deck(beside), [f"{source}: made by the deck beside it, {beside.name}"]
-    message = f"{source}: the files are assumed to contain all parts of the study's deck."
-    remedy = "Name in LinDeck the deck that made the files."
-    return deck, [Alert(severity=WARNING, code="linearisation", message=message, remedy=remedy)]
-
-
-def _check_modules(record: Linearisation, lin_deck: Deck) -> None:
-    """Check that the modules that were linked are those of the deck."""
-    linked = {name.lower().split()[0] for name in record.modules}
-    if not linked or FAST7 in record.modules:
-        return
-    wanted = (
-        (("HydroDyn",), lin_deck.hydrodyn is not None),
-        (("MAP++", "MoorDyn"), lin_deck.mooring is not None),
-    )
-    for names, present in wanted:
-        there = any(name.lower() in linked for name in names)
-        if there != present:
-            has, not_ = ("was", "does not use it") if there else ("was not", "does")
-            raise FormatError(
-                record.source,
-                expected=f"the modules of {lin_deck.path}",
-                found=", ".join(record.modules),
-                hint=f"{' or '.join(names)} {has} linked, but the deck {not_}; "
-                "name in LinDeck the deck that made the file",
+        if changed:
+            yield self.files.warning(
+                f"the study replaces the stiffness of the linearised floater: {', '.join(changed)}"
+                " (SI)",
+                "If the floater is the same, check AddCLin, MooringFile, HydroFile and PtfmCM.",
             )
 
-
-def _check_operating_point(
-    entry: LinearisationEntry, records: Sequence[Linearisation], lin_deck: Deck
-) -> list[Alert]:
-    """Return alerts about the records, and for a rotor speed or pitch that is not the deck's."""
-    first, deck = records[0], lin_deck.elastodyn
-    notes = list(record_alerts(entry, records, deck.structure.rotor.blades))
-    if entry.deck is None or "generator_azimuth" in first.state_dof:
-        return notes
-    turns = [x * 30 / np.pi for x in (first.rotor_speed, deck.rotor_speed)]
-    pitch = np.degrees([blade_pitch(first, lin_deck.elastodyn.blade_pitch), deck.blade_pitch])
-    for differs, name, unit, (found, expected) in (
-        (
-            abs(turns[0] - turns[1]) > SPEED_TOLERANCE * max(turns[1], 1.0),
-            "rotor speed",
-            "rpm",
-            turns,
-        ),
-        (abs(pitch[0] - pitch[1]) > PITCH_TOLERANCE, "blade pitch", "deg", pitch),
-    ):
-        if differs:
-            text = f"{name} {found:.4g} {unit}, in {deck.path.name} at {expected:.4g} {unit}"
-            notes.append(
-                Alert(
-                    severity=WARNING,
-                    code="linearisation",
-                    message=f"{span(entry.files)}: {text}.",
-                    remedy="Name in LinDeck the deck that made the files.",
-                )
-            )
-    return notes
-
-
-def tower_alerts(
-    entry: LinearisationEntry, turbine: TurbineMatrices, elastodyn: ElastoDyn
-) -> list[Alert]:
-    """Alert when the tower of a linearisation is not that of its deck."""
-    name = TOWER_MODES[0]
-    if name not in turbine.dofs:
-        return []
-    turbine = condense(turbine, PLATFORM_DOFS + TOWER_MODES)
-    parked = structural_matrices(elastodyn.structure, (name,))
-    own, expected = (float(np.diag(t.stiffness)[t.dofs.index(name)]) for t in (turbine, parked))
-    if abs(own / expected - 1) < TOWER_TOLERANCE:
-        return []
-    return [
-        Alert(
-            severity=WARNING,
-            code="linearisation",
-            message=f"{span(entry.files)}: the tower's fore-aft stiffness is {own / expected:.1f} "
-            f"times that of {elastodyn.path.name}.",
-            remedy="Name in LinDeck the deck that made the files.",
+    def _removed_parts(self) -> tuple[ConstantMatrices, ...]:
+        """Return the parts that were found below the tower, for reports."""
+        below, free = self._masses[1], self._derivatives.free[:6]
+        restoring = "supporting springs"
+        if below.contents == "system":
+            restoring = "hydrostatics, weight and mooring"
+        damping = (self._total_damping - self._damping[:6, :6]) * np.outer(free, free)
+        parts = (
+            ("platform mass", "mass", below.platform),
+            ("infinite-frequency added mass", "mass", below.added),
+            (restoring, "stiffness", self._support_stiffness),
+            ("additional damping or drag", "damping", damping),
         )
-    ]
+        return tuple(
+            ConstantMatrices(name, PLATFORM_DOFS, source=self.files.name, **{kind: matrix})
+            for name, kind, matrix in parts
+            if np.abs(np.diag(matrix)[:3]).max() > NEGLIGIBLE * self._separation.mass[0, 0]
+        )
 
 
-def blade_pitch(record: Linearisation, default: float) -> float:
-    """Blade pitch [rad] at the operating point: of an input or an output, else the default."""
-    for name, value in zip(record.input_names, record.input_point, strict=True):
-        if name.startswith(
-            ("ED Blade 1 pitch", "rotor collective blade pitch", "individual pitch")
-        ):
-            return float(value)
-    for name, value in zip(record.output_names, record.output_point, strict=True):
-        if name.startswith(("ED BldPitch1,", "ED BlPitch1,")):
-            return float(np.radians(value))
-    return default
+def _relative_size(change: np.ndarray, mass: np.ndarray) -> float:
+    """Return the largest entry of a change (n, n) of a mass matrix, relative to its diagonal."""
+    scale = np.sqrt(np.diag(mass))
+    return float(np.abs(change / np.outer(scale, scale)).max())
 
 
-# --- mass -----------------------------------------------------------------------------------------
+def _symmetric(matrix: np.ndarray) -> np.ndarray:
+    return (matrix + matrix.T) / 2
 
 
-def _takes_mass_from_deck(entry: LinearisationEntry, record: Linearisation, lin_deck: Deck) -> bool:
-    """Whether the mass matrix comes from the deck.
-
-    Load inputs give it where each degree of freedom that moves freely has a load of its own and all
-    of the platform's mass is ElastoDyn's.
-    """
-    if entry.mass != "auto":
-        return entry.mass == "deck"
-    without_load = {"tower_fa2", "tower_ss2", "nacelle_yaw", "generator_azimuth"}
-    return (
-        not has_load_inputs(record)
-        or not without_load.isdisjoint(record.state_dof)
-        or has_ballast(lin_deck)
-    )
-
-
-def _with_deck_mass(
-    records: Sequence[Linearisation], lin_deck: Deck, subtracted_parts: Sequence[ConstantMatrices]
-) -> list[Linearisation]:
-    """Records with generalised forces of the deck's structure, free of ElastoDyn's finite steps."""
-    elastodyn = lin_deck.elastodyn
-    pitch, loaded = blade_pitch(records[0], elastodyn.blade_pitch), elastodyn.structure
-    own = loaded if FAST7 in records[0].modules else elastodyn.own_structure
-    dofs, indices, rates = mechanical_dofs(records[0])
-    point = np.stack([record.state_point[indices] for record in records])
-    azimuth = np.array([record.azimuth for record in records])
-    acceleration = np.stack(
-        [
-            np.zeros(len(dofs)) if r.state_derivative is None else r.state_derivative[rates]
-            for r in records
-        ]
-    )
-    added = sum(widen(p, dofs).mass for p in subtracted_parts if "added mass" in p.name)
-    masses = mass_and_weight(loaded, dofs, point, azimuth, pitch)[0]
-    errors = finite_step_stiffness(own, dofs, point, azimuth, acceleration, pitch)
-    return [
-        with_mass(record, _mass_of_file(record, dofs, mass) + added, error)
-        for record, mass, error in zip(records, masses, errors, strict=True)
-    ]
-
-
-def _mass_of_file(record: Linearisation, dofs: Sequence[str], expected: np.ndarray) -> np.ndarray:
-    """Mass matrix of the deck, or of a second-order FAST v7 file; FormatError when they differ."""
-    if (mass := written_mass(record)) is None:
-        return expected
-    for k, dof in enumerate(dofs):
-        if dof in PLATFORM_DOFS[:3] and abs(mass[k, k] / expected[k, k] - 1) > MASS_TOLERANCE:
-            raise FormatError(
-                record.source,
-                expected=f"the deck's mass in {dof}, {expected[k, k]:.5g} kg",
-                found=f"{mass[k, k]:.5g} kg",
-                hint="Name in LinDeck an OpenFAST deck with the masses of the FAST v7 model",
-            )
-    return mass
-
-
-def _platform_offset(records: Sequence[Linearisation]) -> list[float]:
-    """Mean position (6) of the platform at the operating point."""
-    dofs, indices, _ = mechanical_dofs(records[0])
-    mean = dict(zip(dofs, np.mean([r.state_point[indices] for r in records], axis=0), strict=True))
-    return [float(mean.get(d, 0.0)) for d in PLATFORM_DOFS]
-
-
-def _top_position(structure: TurbineStructure, records: Sequence[Linearisation]) -> np.ndarray:
-    """Position (3) of the tower top at the operating point."""
-    dofs, indices, _ = mechanical_dofs(records[0])
-    modes = [(d, k) for d, k in zip(dofs, indices, strict=True) if d in TOWER_MODES]
-    bent = np.mean([[r.state_point[k] for _, k in modes] for r in records], axis=0)
-    return top_position(structure.tower, tuple(d for d, _ in modes), bent)
-
-
-def _rigid_mass(lin_deck: Deck, dofs: Sequence[str], point: np.ndarray) -> np.ndarray:
-    """Structural mass (r, r) of a deck in platform motions and tower modes."""
-    rigid = [d for d in dofs if d in PLATFORM_DOFS + TOWER_MODES]
-    modes = tuple(d for d in rigid if d in TOWER_MODES)
-    turbine = structural_matrices(
-        lin_deck.elastodyn.structure, modes, [point[list(dofs).index(m)] for m in modes]
-    )
-    parts = (
-        turbine_contribution(turbine),
-        platform_contribution(lin_deck.elastodyn.structure.platform, lin_deck.gravity, ""),
-    )
-    return np.sum([widen(p, rigid).mass for p in parts], axis=0)
-
-
-# --- degrees of freedom ---------------------------------------------------------------------------
-
-
-def _with_structural_weight(
-    turbine: TurbineMatrices, structure: TurbineStructure
-) -> TurbineMatrices:
-    """Turbine whose stiffness in the platform's motions is that of its weight."""
-    modes = tuple(d for d in turbine.dofs if d in TOWER_MODES)
-    parked = structural_matrices(
-        structure, modes, [turbine.point[turbine.dofs.index(m)] for m in modes]
-    )
-    indices, known = platform_indices(turbine.dofs)
-    stiffness = np.array(turbine.stiffness)
-    stiffness[np.ix_(indices, indices)] = parked.stiffness[np.ix_(known, known)]
-    return replace(turbine, stiffness=stiffness)
-
-
-def without_free_dofs(turbine: TurbineMatrices) -> tuple[TurbineMatrices, list[str]]:
-    """Turbine with rotor and nacelle held where nothing restores them, and a note on it.
-
-    Such a degree of freedom cannot be condensed statically.
-    """
-    own = np.diag(turbine.stiffness) / np.diag(turbine.mass)
-    free = [
-        d
-        for d, square in zip(turbine.dofs, own, strict=True)
-        if d == "generator_azimuth"
-        or (d not in PLATFORM_DOFS + TOWER_MODES and square < SLOWEST_HELD**2)
-    ]
-    if not free:
-        return turbine, []
-    kept = tuple(d for d in turbine.dofs if d not in free)
-    return turbine.with_dofs(kept), [f"locked for lack of stiffness: {', '.join(free)}"]
+def _first_known(*values: float | None) -> float:
+    return next((value for value in values if value is not None and np.isfinite(value)), np.nan)

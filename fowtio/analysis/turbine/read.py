@@ -2,36 +2,45 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import fields, replace
 from functools import partial
 from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import Alert
+from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.model import Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
-from fowtio.analysis.turbine.identified import Separator
+from fowtio.analysis.turbine.lin_deck import (
+    deck_alerts,
+    model_parts,
+    subtracted_parts,
+    with_study_structure,
+)
 from fowtio.analysis.turbine.lin_files import LinFiles, deck_beside
-from fowtio.analysis.turbine.linearised import linearised_rotor, linearised_turbine
-from fowtio.analysis.turbine.structure import KnownTurbine
-from fowtio.analysis.turbine.subtracted_parts import model_parts, subtracted_parts
+from fowtio.analysis.turbine.linearised import Candidates, LinearisedTurbine
+from fowtio.analysis.turbine.structure import KnownTurbine, tower_alerts
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
+from fowtio.analysis.turbine.turbulence import with_gradients
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.deck.aerodyn import read_aerodynamics, read_dynamic_inflow
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.turbine.controller import deck_controller
 from fowtio.errors import CaseError, FormatError, ModelError, Problem
+from fowtio.formats.openfast.discon import read_discon, read_parameters
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.study.case import ALL_DOFS, Study
 from model.aero.dynamic_inflow import DynamicInflow
-from model.linearisation.load_inputs import has_free_platform
+from model.aero.performance import spinning_inertia
+from model.dynamics.dofs import reindex
+from model.linearisation.rotor import FreeRotor
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
+from model.structure.turbine import Drivetrain
 
-_OPEN_LOOP = "rotor speed and blade pitch are held at the values of the turbine's matrices"
+INERTIA_RTOL = 0.1  # it changes the frequency of the speed loop by 5 %
 
 
 def with_turbine(
@@ -40,44 +49,145 @@ def with_turbine(
     """Return a model with the turbine of a study, and notes on what could not be read."""
     if study.thrust_table:
         model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
-    if deck is None:
-        if study.rotor is not None:
-            study.require_deck("a RotorTable")
-        tabulated = _tabulated(model, study, None, known, files)
-        return replace(model, turbines=tabulated), [_OPEN_LOOP] if study.wind_speeds else []
-    notes, air = list[str | Alert](), None
+    if study.rotor is not None:
+        study.require_deck("a RotorTable")
+    notes = list[str | Alert]()
     try:
-        air = read_aerodynamics(deck)
+        model = replace(model, aerodynamics=read_aerodynamics(deck) if deck else None)
     except FormatError as error:
-        if deck.aerodynamics or any(case.parked for case in study.states):
+        if (deck and deck.aerodynamics) or any(case.parked for case in study.states):
             notes.append(f"AeroDyn's blades and tower are not used: {error}")
-    model = replace(model, aerodynamics=air)
     controller, table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController)
-    in_loop = [e for e in study.linearisations if closed_loop and e.wind_speed > 0]
-    tabulated = _tabulated(
-        model, study, deck, known, [each for each in files if each.entry not in in_loop]
-    )
-    if study.dofs in (None, ALL_DOFS) and not tabulated:
+    points, rotors = _linearised(model, study, deck, known, files, closed_loop)
+    in_loop = points[len(points) - len(rotors) :]
+    tables = [points[: len(points) - len(rotors)]]
+    if study.turbine is not None:
+        tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
+    tabulated = tuple(TabulatedTurbine.of(model, points) for points in tables if points)
+    if deck is not None and study.dofs in (None, ALL_DOFS) and not tabulated:
         elastic = (dof for dof in deck.elastodyn.rotor_dofs if dof in model.structure.rotor_dofs)
         model = replace(model, dofs=(*deck.elastodyn.dofs, *elastic))
+    elif deck is None and study.dofs is None and points:
+        # Flexible blades filter the loads at the blade-passing frequency, so they are kept.
+        common = (d for d in points[0].matrices.dofs if all(d in p.matrices.dofs for p in points))
+        model = replace(model, dofs=tuple(dict.fromkeys((*model.dofs, *common))))
     if controller is None:
-        if deck.aerodynamics and not tabulated:
+        if deck is not None and deck.aerodynamics and not tabulated:
             notes.append("the turbine cannot operate in wind; see fowtio init --deck")
-        elif deck.has_controller or deck.has_torque_curve:
-            notes.append(f"the deck's controller is not used: {_OPEN_LOOP}")
         return replace(model, turbines=tabulated), notes
-    rotors = [linearised_rotor(entry, deck) for entry in in_loop]
-    notes += [note for _, more in rotors for note in more]
+    if model.equivalent_structure:
+        model = replace(model, drivetrain=_drivetrain(study, rotors))
+    ratio = model.drivetrain.torque_ratio
     controlled = ControlledTurbine(
         table=read_rotor_table(table) if table else None,
         loads=study.options.rotor_loads if closed_loop or study.rotor is None else "table",
-        linearised=tuple(rotor for rotor, _ in rotors),
+        linearised=tuple(rotor.derivatives(ratio) for rotor in rotors),
         inflow=_dynamic_inflow(deck, study.options.inflow),
-        control_step=_control_step(deck),
+        control_step=_control_step(deck) if deck else ControlledTurbine.control_step,
     )
+    if model.aerodynamics is None and rotors:
+        remainders = [_remainder(*pair, ratio) for pair in zip(in_loop, rotors, strict=True)]
+        controlled = replace(controlled, remainder=TabulatedTurbine.of(model, remainders))
+    else:
+        notes += [note for point in in_loop for note in point.notes if isinstance(note, Alert)]
+    if study.parts.controller and table:
+        notes.append(f"the rotor performance table of the controller is {table}")
+    notes += _inertia_alerts(model, rotors)
     turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
     return replace(model, turbines=turbines, controller=controller), notes
+
+
+def _linearised(
+    model: Model,
+    study: Study,
+    deck: Deck | None,
+    known: KnownTurbine,
+    files: Sequence[LinFiles],
+    closed_loop: bool,
+) -> tuple[list[TurbinePoint], list[FreeRotor]]:
+    """Return the turbines of all linearisations, and for a closed loop the rotors of those in wind.
+
+    Raises
+    ------
+    CaseError
+        With the problems of all rows of the table.
+    """
+    by_blades = study.options.wind_inputs == "blades"
+    if by_blades and (study.turbine or study.rotor):
+        raise ModelError(
+            "WindInputs blades needs linearisations with node inputs (LinInputs = 2); a "
+            "TurbineFile or RotorTable has none"
+        )
+    floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
+    of_study = Candidates(known, floater)
+    points, rotors, problems = [], [], []
+    for row in files:
+        candidates, notes = _candidates(row, deck, of_study)
+        turbine = LinearisedTurbine(row, candidates, by_blades)
+        try:
+            point = turbine.point
+            if closed_loop and row.entry.wind_speed > 0:
+                rotors.append(turbine.rotor)
+        except ValueError as error:
+            problems.append(Problem(str(error), study.path, row.entry.line))
+            continue
+        notes += tower_alerts(row, point.matrices, candidates.turbine)
+        structures = candidates.turbine.structure, known.structure
+        matrices, changed = with_study_structure(point.matrices, *structures)
+        if changed:
+            notes.append(f"{row.name}: {', '.join(changed)} taken from the study, not from LinDeck")
+        points.append(replace(point, matrices=matrices, notes=(*notes, *point.notes)))
+    if problems:
+        raise CaseError(problems)
+    return points, rotors
+
+
+def _candidates(
+    files: LinFiles, deck: Deck | None, of_study: Candidates
+) -> tuple[Candidates, list[str | Alert]]:
+    """Return the parts of the deck that made some files, or else those of the study, with notes."""
+    path, notes = files.entry.deck, list[str | Alert]()
+    if path is None and deck is not None and (path := deck_beside(files.entry.files[0])):
+        notes.append(f"{files.name}: made by the deck beside it, {path.name}")
+    if path is None:
+        return of_study, notes
+    made_by = read_deck(path)
+    notes += deck_alerts(files, made_by)
+    turbine = KnownTurbine(structure=made_by.elastodyn.structure, elastodyn=made_by.elastodyn)
+    return Candidates(turbine, partial(subtracted_parts, made_by), certain=True), notes
+
+
+def _remainder(point: TurbinePoint, rotor: FreeRotor, torque_ratio: float) -> TurbinePoint:
+    """Return a linearised turbine without the thrust and torque that the closed loop supplies."""
+    sampled = with_gradients(point.matrices, rotor.structure, point.matrices.wind_speed)[0]
+    remainder = rotor.remainder(torque_ratio)
+    gradients = reindex(sampled.gradient_force, sampled.dofs, remainder.dofs)
+    return replace(point, matrices=replace(remainder, gradient_force=gradients))
+
+
+def _drivetrain(study: Study, rotors: Sequence[FreeRotor]) -> Drivetrain:
+    """Return a drivetrain with the controller's gear ratio, and all inertia of linearisations."""
+    assert study.parts.controller is not None
+    if not rotors:
+        raise ModelError(f"{study.path}: ControllerFile needs linearisations in wind, or EDFile")
+    ratio = read_parameters(study.parts.controller).number("WE_GearboxRatio", 1.0)
+    return Drivetrain(generator_inertia=rotors[0].inertia(ratio) / ratio**2, gear_ratio=ratio)
+
+
+def _inertia_alerts(model: Model, rotors: Sequence[FreeRotor]) -> Iterator[Alert]:
+    """Yield a warning if the linearised drivetrain is not that of the model."""
+    expected = spinning_inertia(model.structure) + model.drivetrain.inertia
+    for rotor in rotors[:1]:
+        inertia = rotor.inertia(model.drivetrain.torque_ratio)
+        if abs(inertia / expected - 1) > INERTIA_RTOL:
+            yield Alert(
+                severity=WARNING,
+                code="linearisation",
+                message=f"{rotor.turbine.source}: the inertia of rotor and generator is "
+                f"{inertia:.4g} kg m², but the closed loop uses ElastoDyn's {expected:.4g} kg m².",
+                remedy="Check GBRatio, GenIner, HubIner and the blades in ElastoDyn's input.",
+            )
 
 
 def _control_step(deck: Deck) -> float:
@@ -89,55 +199,23 @@ def _control_step(deck: Deck) -> float:
     return servodyn.number("DLL_DT", 0.0) or servodyn.positive("DT", step)
 
 
-def _tabulated(
-    model: Model, study: Study, deck: Deck | None, known: KnownTurbine, files: Sequence[LinFiles]
-) -> tuple[TabulatedTurbine, ...]:
-    """Return the turbine models of the linearisation files and of the TurbineFile."""
-    by_blades = study.options.wind_inputs == "blades"
-    if by_blades and (study.turbine or study.rotor):
-        raise ModelError(
-            "WindInputs blades needs linearisations with node inputs (LinInputs = 2); a "
-            "TurbineFile or RotorTable has none"
-        )
-    floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
-    separator, points, problems = Separator(known, floater), [], []
-    for each in files:
-        entry, blades = each.entry, by_blades and each.entry.wind_speed > 0
-        if own := _deck_for(each, deck, known):
-            points.append(linearised_turbine(entry, own, blades))
-            continue
-        try:
-            points.append(separator.turbine(each, blades))
-        except ValueError as error:
-            problems.append(Problem(str(error), study.path, entry.line))
-    if problems:
-        raise CaseError(problems)
-    tables = [points]
-    if study.turbine is not None:
-        tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
-    return tuple(TabulatedTurbine.of(model, points) for points in tables if points)
-
-
-def _deck_for(files: LinFiles, deck: Deck | None, known: KnownTurbine) -> Deck | None:
-    """Return the deck for `linearised_turbine`; None if the files' contents must be identified."""
-    entry = files.entry
-    if deck is None:
-        if entry.deck is None or known.elastodyn is None:
-            return None
-        return replace(read_deck(entry.deck), elastodyn=known.elastodyn)
-    if entry.deck or deck_beside(entry.files[0]) or not has_free_platform(files.inputs.dofs):
-        return deck
-    return None
-
-
 def _controller(
-    study: Study, deck: Deck
+    study: Study, deck: Deck | None
 ) -> tuple[RotorController | RotorSchedule | None, Path | None]:
     """Return the controller of a study and the path of its rotor table.
 
     Matrices of the turbine in wind replace the deck's controller. A RotorTable does not replace
     OpenFAST's simple variable-speed control, unless the study asks for the linear speed loop.
     """
+    if path := study.parts.controller:
+        discon = read_discon(path)
+        if discon.performance_file is None and not (deck and deck.aerodynamics):
+            name = read_parameters(path).text("PerfFileName", "none")
+            hint = "Put the table beside this file, or correct PerfFileName"
+            raise FormatError(path, None, "the rotor performance table", f"no file {name}", hint)
+        return discon.controller, discon.performance_file
+    if deck is None:
+        return None, None
     servodyn = None if study.wind_speeds else deck.servodyn
     condition, ratio = deck.condition, read_input(deck.elastodyn.path).number("GBRatio", 1.0)
     if study.rotor is None:
@@ -160,7 +238,7 @@ def _controller(
     return RotorSchedule(**values), study.rotor.path
 
 
-def _dynamic_inflow(deck: Deck, wanted: str) -> DynamicInflow | None:
-    if wanted == "deck":
+def _dynamic_inflow(deck: Deck | None, wanted: str) -> DynamicInflow | None:
+    if wanted == "deck" and deck is not None:
         return read_dynamic_inflow(deck)
-    return DynamicInflow() if wanted == "dynamic" else None
+    return None if wanted == "equilibrium" else DynamicInflow()

@@ -16,14 +16,28 @@ from fowtio.study.case import Study
 from fowtio.study.parts import GEOMETRY
 from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass, rotation
 from model.dynamics.dofs import platform_rotation, reindex
-from model.linearisation.equivalent import MASSLESS, TurbineGeometry, with_equivalent_masses
-from model.linearisation.load_inputs import has_free_platform
+from model.linearisation.equivalent import (
+    MASSLESS,
+    TurbineGeometry,
+    by_symmetry,
+    with_equivalent_masses,
+)
 from model.linearisation.separation import is_turbine_mass
-from model.linearisation.turbine import WIND_INPUTS
+from model.linearisation.turbine import WIND_INPUT, mechanical_dofs, output_index
 from model.structure.flexible import mass_and_weight
-from model.structure.turbine import RigidBody, TurbineStructure, structural_matrices
+from model.structure.frame import with_platform
+from model.structure.tower import TOWER_MODES
+from model.structure.turbine import (
+    RigidBody,
+    TurbineMatrices,
+    TurbineStructure,
+    condense,
+    structural_matrices,
+)
 
 TOWER_BASE_RTOL = 0.03  # of the turbine's mass; 0.1 % of a semisubmersible with its added mass
+TOWER_RTOL = 0.1  # of its stiffness; gravity and air change it by up to 5 %
+_STEP = 1e-4  # m, for derivatives
 CONTENTS = {
     "turbine": "the turbine alone",
     "dry": "turbine and platform without added mass",
@@ -82,12 +96,47 @@ class KnownTurbine:
         turn = platform_rotation(dofs, rotation(point[3:6]))
         return turn @ upright @ turn.T
 
+    def mass_slopes(self, dofs: Sequence[str], point: np.ndarray, azimuth: float) -> np.ndarray:
+        """Return the derivatives (r, r, r - 6) of `mass` with respect to the tower modes."""
+        mass = self.mass(dofs, point, azimuth)
+        slopes = np.zeros((*mass.shape, len(dofs) - 6))
+        for k, step in enumerate(_STEP * np.eye(len(dofs))[6:]):
+            slopes[..., k] = (self.mass(dofs, point + step, azimuth) - mass) / _STEP
+        return slopes
+
+    def masses(self, files: LinFiles) -> list[np.ndarray]:
+        """Return the turbine's mass matrix in the degrees of freedom of each record."""
+        free, positions, _ = mechanical_dofs(files.records[0])
+        dofs = with_platform(free)
+        pitch = files.blade_pitch(self.elastodyn.blade_pitch if self.elastodyn else 0.0)
+        masses = (
+            self.mass(dofs, reindex(r.state_point[positions], free, dofs), r.azimuth, pitch)
+            for r in files.records
+        )
+        return [reindex(mass, dofs, free, 0, 1) for mass in masses]
+
+
+def tower_alerts(files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine) -> Iterator[Alert]:
+    """Yield a warning if the stiffness of a linearised tower is not that of ElastoDyn's input."""
+    name = TOWER_MODES[0]
+    if known.elastodyn is None or name not in turbine.dofs:
+        return
+    rigid = condense(turbine, PLATFORM_DOFS + TOWER_MODES)
+    parked = structural_matrices(known.elastodyn.structure, (name,))
+    ratio = np.diag(rigid.stiffness)[rigid.dofs.index(name)] / parked.stiffness[6, 6]
+    if abs(ratio - 1) > TOWER_RTOL:
+        yield files.warning(
+            f"the tower's fore-aft stiffness is {ratio:.1f} times that of"
+            f" {known.elastodyn.path.name}",
+            "Name the ElastoDyn input (EDFile) or the deck (LinDeck) that made the files.",
+        )
+
 
 def possible_masses(files: LinFiles, platform: np.ndarray, added: np.ndarray) -> list[Below]:
     """Return what files may contain below the tower, given a platform and its added mass (6, 6)."""
     zero = np.zeros((6, 6))
     out = [Below("turbine", zero, zero), Below("dry", platform, zero)]
-    measured = files.inputs.hydrodynamic("acceleration") if files.inputs.complete else None
+    measured = files.inputs.added_mass
     if measured is not None and measured[0, 0] > 1e-6 * platform[0, 0]:
         out.append(Below("system", platform, measured))
     if files.links("HydroDyn", FAST7):
@@ -98,14 +147,8 @@ def possible_masses(files: LinFiles, platform: np.ndarray, added: np.ndarray) ->
 def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
     """Yield what keeps the linearisations of a study without a deck from giving the turbine."""
     unknown = [each for each in files if each.entry.deck is None]
-    locked = [each for each in unknown if not has_free_platform(each.inputs.dofs)]
-    for each in locked:
-        names = ", ".join(dof for dof in PLATFORM_DOFS if dof not in each.inputs.dofs)
-        text = f"LinDeck is missing: {each.name} lacks the platform's {names}; name the deck that"
-        text += " made it, or linearise with all six platform degrees of freedom"
-        yield Problem(text, study.path, each.entry.line)
-    yield from _missing_columns(study, [each for each in unknown if each not in locked])
-    if locked or study.parts.elastodyn or len(unknown) < len(files):
+    yield from _missing_columns(study, unknown)
+    if study.parts.elastodyn or len(unknown) < len(files):
         return
     if not files:
         yield Problem("NLin is missing: the table of the turbine's linearisation files", study.path)
@@ -115,8 +158,9 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
     for each in files:
         needed = each.inputs.dofs if each.mass is None else each.inputs.modes
         if not set(needed) <= set(known):
-            text = f"EDFile is missing: the files give no mass matrix for {each.name}; name"
-            text += " ElastoDyn's input file, or linearise with LinInputs 2 (FAST v7: MdlOrder 2)"
+            advice = each.advice("LinInputs 2 and all six platform motions", "MdlOrder 2")
+            text = f"EDFile is missing: the files give no mass matrix for {each.name}; name an"
+            text += f" ElastoDyn input file of the turbine, or linearise with {advice}"
             yield Problem(text, study.path, each.entry.line)
             return
     assert reference is not None
@@ -132,12 +176,13 @@ def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Proble
     """Yield the columns of table NLin that files with a rigid tower cannot do without."""
     parked = any(each.entry.wind_speed == 0 for each in files)
     for each in (each for each in files if not (each.inputs.modes or each.inputs.complete)):
-        entry, has_wind = each.entry, each.inputs.columns("|".join(WIND_INPUTS))
+        entry, record = each.entry, each.records[0]
         if entry.contents == "auto" and each.mass is None and not each.moored:
             text = f"Contents is missing: what {each.name} contains ({', '.join(CONTENTS)})"
             yield Problem(text, study.path, entry.line)
-        if entry.damping is None and each.links("HydroDyn", FAST7) and not (parked or has_wind):
-            text = f"LinDamping is missing: AddBLin of the model that made {each.name}"
+        measured = each.inputs.columns(WIND_INPUT) or output_index(record, "TwrBsFxt") is not None
+        if entry.damping is None and each.links("HydroDyn", FAST7) and not (parked or measured):
+            text = f"LinDamping is missing: the linear damping of the platform in {each.name}"
             yield Problem(text, study.path, entry.line)
 
 
@@ -184,15 +229,20 @@ def _notes(name: str, structure: TurbineStructure, mass: np.ndarray) -> Iterator
     )
     if (spread := np.ptp(np.diag(mass)[:3]) / mass[0, 0]) > 0.01:
         text = f"{name}: the turbine's mass differs by {100 * spread:.1f} % between the directions."
-        remedy = "Write the files with at least 8 digits (OutFmt), and check HydroFile."
+        remedy = "Check HydroFile, or write the files with at least 8 digits (OutFmt)."
         yield Alert(severity=WARNING, code="linearisation", message=text, remedy=remedy)
 
 
 def _reference(files: Sequence[LinFiles]) -> LinFiles | None:
-    """Return the files with a mass matrix that have the most tower modes and the least else."""
+    """Return the files with a mass matrix that have the most motions and the least else."""
     return min(
         (each for each in files if each.mass is not None),
-        key=lambda each: (-len(each.inputs.modes), each.moored, each.entry.wind_speed),
+        key=lambda each: (
+            -len(each.inputs.modes),
+            -len(set(each.inputs.dofs) & set(PLATFORM_DOFS)),
+            each.moored,
+            each.entry.wind_speed,
+        ),
         default=None,
     )
 
@@ -211,10 +261,11 @@ def _turbine_mass(
     assert files.mass is not None
     inputs, tower = files.inputs, bare.tower
     turn = platform_rotation(PLATFORM_DOFS + inputs.modes, inputs.axes)
+    free = np.diag(files.mass) > 0
     left = (files.mass[0, 0] - candidates[-1].mass(inputs.point)[0, 0]) / 1e3
     reason = f"the remaining {left:.4g} t do not have the mass distribution of a turbine"
     for below in (candidate.mass(inputs.point) for candidate in candidates):
-        mass = turn.T @ (files.mass - below) @ turn
+        mass = by_symmetry(turn.T @ (files.mass - below) @ turn, free, bare)
         if not is_turbine_mass(mass, tower.top_height):
             continue
         error = inputs.tower_base_error(below[:6, :6], tower.base_height) if inputs.complete else 0

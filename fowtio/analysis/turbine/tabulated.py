@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
+from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.model import NAME_ELASTODYN, Model
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
@@ -18,6 +19,7 @@ from model.describe import brief_repr
 from model.dynamics.force import widen
 from model.dynamics.settings import Settings
 from model.linearisation.table import interpolated_turbine
+from model.rotor.response import ROTOR_SIGNALS
 from model.structure.contributions import turbine_contribution
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import TurbineMatrices, TurbineStructure, condense, structural_matrices
@@ -125,20 +127,32 @@ class TabulatedTurbine:
             )
         if changed:
             turbine = with_structure(turbine, self.structure, model.structure)
+        wanted = PLATFORM_DOFS if model.dofs == ALL_DOFS else model.dofs
         if model.dofs != ALL_DOFS:
-            turbine = condense(turbine, (*PLATFORM_DOFS, *TOWER_MODES, *model.dofs))
-            turbine, missing = with_locked_dofs(
-                turbine, model.structure, (*PLATFORM_DOFS, *model.dofs)
+            turbine = condense(turbine, (*PLATFORM_DOFS, *TOWER_MODES, *ROTOR_SIGNALS, *wanted))
+        turbine, added = with_locked_dofs(turbine, model.structure, (*PLATFORM_DOFS, *wanted))
+        missing = ", ".join(dof for dof in added if dof in wanted)
+        if model.equivalent_structure and set(added) & set(TOWER_MODES):
+            raise ModelError(
+                f"{point.matrices.source} lacks {missing}; remove the tower modes among these from"
+                f" DOFs, or {NAME_ELASTODYN}"
             )
-            if missing and model.equivalent_structure:
-                raise ModelError(
-                    f"{point.matrices.source} lacks {', '.join(missing)}; remove it from DOFs, or"
-                    f" {NAME_ELASTODYN}"
-                )
-            if missing:
-                text = f"{', '.join(missing)} locked there: from the structure, rotor at rest"
-                notes = (*notes, f"{point.matrices.source}: {text}")
+        if missing:
+            notes = (*notes, _missing_motions(point.matrices, missing))
         return replace(point, matrices=turbine, notes=notes)
+
+
+def _missing_motions(turbine: TurbineMatrices, names: str) -> str | Alert:
+    """Return a note on the motions that were not linearised; in wind it is a warning."""
+    text = f"{turbine.source}: the files lack {names}, which are taken from the structure"
+    if turbine.wind_speed == 0:
+        return text
+    return Alert(
+        severity=WARNING,
+        code="missing_motions",
+        message=f"{text} without aerodynamic damping. Their resonant responses are too large.",
+        remedy="Linearise with these degrees of freedom, or leave them out of DOFs.",
+    )
 
 
 def with_structure(
@@ -172,7 +186,6 @@ def with_locked_dofs(
     Returns
     -------
     turbine : TurbineMatrices
-        With the missing ones behind its own.
     missing : list of str
     """
     rigid = [d for d in PLATFORM_DOFS + TOWER_MODES if d in (*dofs, *turbine.dofs)]
@@ -184,16 +197,13 @@ def with_locked_dofs(
     still = structural_matrices(structure, modes)
     own = dict(zip(still.dofs, still.point, strict=True))
     parked = structural_matrices(structure, modes, [bent.get(m, own[m]) for m in modes])
-    names = (*turbine.dofs, *missing)
-    wide = widen(turbine_contribution(parked), names)
-    known = len(turbine.dofs)
-    matrices = np.array([wide.mass, wide.damping, wide.stiffness])
-    matrices[:, :known, :known] = turbine.mass, turbine.damping, turbine.stiffness
-    return replace(
-        turbine.with_dofs(names),
-        mass=matrices[0],
-        damping=matrices[1],
-        stiffness=matrices[2],
-        force=np.append(turbine.force, wide.force[known:]),
-        point=np.append(turbine.point, wide.point[known:]),
-    ), missing
+    names = tuple(dict.fromkeys((*rigid, *turbine.dofs)))
+    structural, extended = widen(turbine_contribution(parked), names), turbine.with_dofs(names)
+    known = np.isin(names, turbine.dofs)
+    masks = dict.fromkeys(("mass", "damping", "stiffness"), np.outer(known, known))
+    masks |= {"force": known, "point": known}
+    values = {
+        name: np.where(mask, getattr(extended, name), getattr(structural, name))
+        for name, mask in masks.items()
+    }
+    return replace(extended, **values), missing

@@ -12,14 +12,11 @@ from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
 from model.aero.performance import rotor_performance
 from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
-from model.conventions import PLATFORM_DOFS
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, rotor_sensitivity
 from model.environment.wind import WindState, standard_deviation
-from model.structure.tower import TOWER_MODES
 from model.structure.turbine import (
     TurbineMatrices,
     TurbineStructure,
-    condense,
     gradient_forces,
     tower_top_motion,
 )
@@ -46,13 +43,21 @@ def with_gradients(
 def _gradient_forces(
     structure: TurbineStructure, turbine: TurbineMatrices, rotor: RotorSensitivity
 ) -> np.ndarray:
-    """Forces (2, q) of the wind's gradients; flexible blades are statically condensed."""
-    rigid = condense(turbine, [d for d in turbine.dofs if d in PLATFORM_DOFS + TOWER_MODES])
-    out = np.zeros((2, len(turbine.dofs)))
-    out[:, [turbine.dofs.index(d) for d in rigid.dofs]] = gradient_forces(
-        structure, rigid, rotor.gradient_arm
-    )
-    return out
+    """Forces (2, q) of the wind's gradients.
+
+    A blade at azimuth ψ meets the vertical gradient with cos ψ and the lateral one with -sin ψ. The
+    cyclic blade modes therefore take the force of a uniform wind on the collective mode, times the
+    mean radius of that force on a parabolic mode shape.
+    """
+    forces = gradient_forces(structure, turbine, rotor.gradient_arm)
+    modal_weight = rotor.weight * rotor.step * rotor.radius**2
+    radius = modal_weight @ rotor.radius / modal_weight.sum()
+    for dof, force in zip(turbine.dofs, turbine.wind_force, strict=True):
+        if dof.endswith("_collective"):
+            cosine, sine = (dof.replace("collective", part) for part in ("cosine", "sine"))
+            forces[0] += radius * force * (np.array(turbine.dofs) == cosine)
+            forces[1] -= radius * force * (np.array(turbine.dofs) == sine)
+    return forces
 
 
 def in_turbulence(model: Model, point: TurbinePoint, wind: WindState | None) -> TurbinePoint:

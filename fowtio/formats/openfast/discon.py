@@ -15,7 +15,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
-from pathlib import Path
+from pathlib import Path, PureWindowsPath
 
 import numpy as np
 
@@ -96,11 +96,14 @@ def read_discon(path: str | Path) -> Discon:
         feedback=_feedback(file),
         source=str(path),
     )
+    # Published files name a folder of their repository, but are copied with the table beside them.
     name = file.text("PerfFileName", "")
+    names = (name, PureWindowsPath(name).name) if name else ()
+    tables = (find_file(file.path.parent, candidate) for candidate in names)
     return Discon(
         path=file.path,
         controller=controller,
-        performance_file=find_file(file.path.parent, name) if name else None,
+        performance_file=next(filter(None, tables), None),
         shutdown_speed=file.number("SD_MaxGenSpd", 0.0) / ratio or None,
     )
 

@@ -11,6 +11,7 @@ writes.
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
@@ -35,6 +36,7 @@ _LISTS = {
     "winds": ("Order of Input Wind Disturbances in Linearized State Matrices", "Column"),
     "outputs": ("Order of Output Measurements in Linearized State Matrices", "Row"),
 }
+_INITIAL_CONDITIONS = "linearized about initial conditions"  # CalcStdy is False
 _AZIMUTH = re.compile(r"Azimuth\s*=\s*([-+.\dEe]+).*AzimB1Up\s*=\s*([-+.\dEe]+)", re.IGNORECASE)
 _ITEM = re.compile(r"^(?:Row/column|Column|Row)\s+(\d+)\s*=\s*(.*)$")
 _VALUE = re.compile(r"\s([-+]?\d\.\d+E[-+]\d+)\s+op$")
@@ -53,7 +55,8 @@ def read_fast7_lin(path: str | Path) -> tuple[Linearisation, ...]:
     States are the displacements, then the velocities of the degrees of freedom; inputs the
     controls, then the wind disturbances. A second-order file is turned into first order, x'' = M⁻¹
     (F u - C x' - K x); its matrices M, C, K, F and Fd are in `jacobians`. FAST v7 does not say
-    which outputs rotate with the rotor: all are marked as not rotating.
+    which outputs rotate with the rotor: all are marked as not rotating. A linearisation about the
+    initial conditions has no `state_derivative`.
 
     Returns
     -------
@@ -80,7 +83,11 @@ def read_fast7_lin(path: str | Path) -> tuple[Linearisation, ...]:
             found=str(len(starts)),
             hint="Is the file complete?",
         )
-    return tuple(_record(path, lines, start, counts, names, number(speed)) for start in starts)
+    records = tuple(_record(path, lines, start, counts, names, number(speed)) for start in starts)
+    if any(_INITIAL_CONDITIONS in line for line in lines[: starts[0]]):
+        # FAST writes the initial accelerations, zero, although the structure accelerates.
+        return tuple(replace(record, state_derivative=None) for record in records)
+    return records
 
 
 def _labelled(path: Path, lines: list[str], label: str) -> str:
