@@ -201,6 +201,8 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
         "drag, added mass and damping of the lines are typical values of a chain; check them"
         " before a dynamic simulation"
     )
+    if np.any(system.seabed_offset):
+        notes.append(f"all lines meet the seabed at {system.depth:g} m, unlike those of MAP++")
     if to == "moordyn1" and np.any(system.seabed_friction):
         system = replace(system, seabed_friction=np.zeros_like(system.seabed_friction))
         notes.append("MoorDyn 1 has no seabed friction: it is left out")

@@ -22,7 +22,14 @@ from model.mooring.seabed import Bathymetry
 
 SEABED_TOLERANCE = 2e-4  # of the depth; a fixed or vessel point this close lies on the seabed
 BATHYMETRY_TOLERANCE = 0.01  # of the depth; an anchor may lie this far below an interpolated seabed
-PER_LINE = ("length", "mass_per_length", "diameter", "axial_stiffness", "seabed_friction")
+PER_LINE = (
+    "length",
+    "mass_per_length",
+    "diameter",
+    "axial_stiffness",
+    "seabed_friction",
+    "seabed_offset",
+)
 
 _POINT_KINDS = ("fixed", "vessel", "connect")
 _PER_POINT: dict[str, tuple[int, ...]] = {
@@ -145,6 +152,9 @@ class MooringSystem:
         [m/s²]
     density : float
         Of the water [kg/m³].
+    seabed_offset : (..., l) array, optional
+        How far the seabed under each line lies below that of the system [m]. It is infinite for a
+        line without seabed contact.
     point_mass, point_volume : (p,) array, optional
         Of connect points, always submerged [kg, m³].
     point_force : (p, 3) array, optional
@@ -194,6 +204,7 @@ class MooringSystem:
     depth: float
     gravity: float
     density: float
+    seabed_offset: NDArray = _ZEROS
     point_mass: NDArray | None = None
     point_volume: NDArray | None = None
     point_force: NDArray | None = None
@@ -341,6 +352,12 @@ class MooringSystem:
         for _ in self.points["connect"]:
             np.minimum.at(count, self.ends, count[self.ends[:, ::-1]] + 1)
         return count[self.end_b] < count[self.end_a]
+
+    @cached_property
+    def point_seabed_offset(self) -> NDArray:
+        """The largest `seabed_offset` (..., p) of the lines at each point, at least zero [m]."""
+        attached = (self.ends == np.arange(len(self.point_names))[:, None, None]).any(axis=-1)
+        return np.where(attached, self.seabed_offset[..., None, :], 0.0).max(axis=-1, initial=0)
 
     def depth_at(self, position: NDArray) -> NDArray:
         """Return the water depth (...) [m] at positions (..., 3)."""

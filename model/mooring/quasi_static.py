@@ -21,6 +21,7 @@ from model.dynamics.dofs import PLATFORM, Dofs
 from model.dynamics.excitation import Excitation
 from model.dynamics.force import Channel, Force, LinearisedForce, LinearTerms, relative_change
 from model.dynamics.motion import Motion
+from model.mooring.network import PER_LINE
 from model.mooring.system import MooringSystem, mooring_state
 
 MAX_TRANSLATION = 0.05  # Newton step over the water depth
@@ -75,14 +76,7 @@ class QuasiStaticMooring(Force):
     @classmethod
     def stack(cls, designs: Sequence[Self]) -> Force:
         """Stack mooring systems that differ in the positions of points and in line properties."""
-        names = (
-            "position",
-            "length",
-            "mass_per_length",
-            "diameter",
-            "axial_stiffness",
-            "seabed_friction",
-        )
+        names = ("position", *PER_LINE)
         arrays: dict[str, Any] = {
             n: np.stack([getattr(d.system, n) for d in designs]) for n in names
         }

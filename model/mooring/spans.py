@@ -107,7 +107,7 @@ def solve_spans(
     """Solve the lines between points at positions (..., p, 3), from those of a state nearby."""
     ends = position[..., system.ends, :]
     anchored = ~np.isin(system.ends, system.points["connect"])
-    height = ends[..., 2] + system.depth_at(ends)
+    height = ends[..., 2] - _seabed(system, ends)
     resting = height <= anchored * SEABED_TOLERANCE * system.length_scale
     if system.bathymetry is None and system.flow is None:
         return _solve(system, ends, resting, start)
@@ -149,6 +149,11 @@ def omitted_tension(system: MooringSystem, spans: Spans) -> NDArray:
     return across**2 / (2 * weight**2 + 24 * tension**3 / spans.stiffness)
 
 
+def _seabed(system: MooringSystem, ends: NDArray) -> NDArray:
+    """Return the height (..., l, 2) [m] of the seabed under the ends (..., l, 2, 3) of lines."""
+    return -system.depth_at(ends) - system.seabed_offset[..., None]
+
+
 def _solve(system, ends, resting, start) -> Spans:
     """Solve lines between ends (..., l, 2, 3), of which some (..., l, 2) rest on the seabed."""
     strain, stiffness = np.zeros(ends.shape[:-2]), system.axial_stiffness
@@ -177,7 +182,7 @@ def _catenaries(system, ends, resting, strain, stiffness, start) -> Spans:
     x, z = np.sqrt(way[..., 0] ** 2 + way[..., 1] ** 2), way[..., 2] - lift
     length, weight = system.length * (1 + strain), system.weight_per_length / (1 + strain)
     stiffness, friction = stiffness * (1 + strain), system.seabed_friction + 0 * strain
-    floor = np.where(resting, ends[..., 2], -system.depth_at(ends))
+    floor = np.where(resting, ends[..., 2], _seabed(system, ends))
     height = np.maximum(ends[..., 2] - floor, 0.0) + lift[..., None] * [1, 0]
     clearance = height.min(axis=-1) if system.bathymetry is None else np.full(x.shape, np.inf)
     lines = solve_lines(x, z, length, weight, stiffness, friction, clearance, start)

@@ -299,7 +299,7 @@ def _on_seabed(system, position):
     """
     single, lifted = system.points["single"], np.array(position)
     normal, sunk = np.zeros(position.shape), np.zeros(position.shape[:-1])
-    depth = system.depth_at(position[..., single, :])
+    depth = system.depth_at(position[..., single, :]) + system.point_seabed_offset[..., single]
     seated = position[..., single, 2] <= -depth
     sunk[..., single] = np.maximum(-depth - position[..., single, 2], 0.0)
     lifted[..., single, 2] = np.maximum(position[..., single, 2], -depth)

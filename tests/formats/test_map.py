@@ -6,9 +6,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from fowtio.deck.account.entries import file_account, omissions
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.mooring.map import map_mooring, read_map, write_map
-from model.mooring.system import MooringSystem
+from fowtio.files.registry import recognise
+from fowtio.formats.mooring.map import MAP, map_mooring, read_map, write_map
+from model.mooring.system import MooringSystem, mooring_state
 
 WATER = {"depth": 200.0, "gravity": 9.80665, "density": 1025.0}
 SAMPLE = """\
@@ -34,9 +36,9 @@ Option
 (-)
  help
  outer_tol 1e-5
- ref_position 0 0 0
- repeat 120
- repeat 240
+ref_position 0 0 0
+repeat 120
+repeat 240
 """
 
 
@@ -68,7 +70,7 @@ def test_repeat_turns_clockwise(tmp_path):
     # T[3] towards 300 degrees
     x, y = float(800 * np.cos(np.pi / 3)), float(800 * np.sin(np.pi / 3))
     text = SAMPLE.replace("1 Fix     800   0", f"1 Fix {x!r} {y!r}").replace(
-        " repeat 120\n repeat 240", " repeat 240 120"
+        "repeat 120\nrepeat 240", "repeat 240 120"
     )
     system = mooring(tmp_path, text)
     anchors = system.position[[0, 3, 6]]
@@ -109,18 +111,12 @@ def test_embedded_file(tmp_path):
         ("2 ROPE ", "2 wire ", 17, "a line type"),
         ("370  2 3", "370  2 9", 17, "a node"),
         ("450  1 2 tension_fair gx_pos", "450  1", 16, "5 columns"),
-        ("1 chain 450", "1 chain #450", 16, "iteration"),
-        ("gx_pos", "OMIT_CONTACT", 16, "seabed"),
-        ("altitude", "LINEAR_SPRING", 17, "catenaries"),
-        ("gx_pos", "DAMAGE_TIME 100", 16, "break"),
         ("2 Connect", "2 Conect", 11, "Fix, Vessel or Connect"),
-        ("2000 1.5 10", "2000 1.5 #", 11, "Connect node"),
-        ("-14    0 0", "-14    50 0", 12, "platform's mass"),
-        ("3 VESSEL", "2 VESSEL", 12, "every entry of the section of nodes once"),
         ("rope      0.2", "CHAIN   0.2", 5, "every entry of the section of line types once"),
         ("113.35", "NaN", 4, "a number"),
         ("1.0D8", "*****", 5, "a number"),
-        ("(-)       (m)", "x       (m)", 3, "units"),
+        ("(-)       (m)", "x   0.1   (m)", 3, "units"),
+        ("(-)\n help\n", "", 20, "units"),
         ("repeat 240", "repeat x", 25, "a number"),
         ("1 chain 450", "1 chain -450", None, "length"),
     ],
@@ -133,10 +129,74 @@ def test_what_is_refused_with_its_line(tmp_path, old, new, line, words):
     assert words in str(error.value)
 
 
-@pytest.mark.parametrize("title", ["LINE DICTIONARY", "NODE PROPERTIES", "LINE PROPERTIES"])
+@pytest.mark.parametrize("title", ["NODE PROPERTIES", "LINE PROPERTIES"])
 def test_a_missing_section(tmp_path, title):
     with pytest.raises(FormatError, match="none"):
-        mooring(tmp_path, SAMPLE.replace(title, "OTHER THINGS"))
+        mooring(tmp_path, SAMPLE[: SAMPLE.index(title)])
+
+
+ANCHOR = "1 fix -853.87 0 depth 0 0 # # #"
+FAIRLEAD = "vessel -5.2 0 -70 0 0 # # #"
+
+
+def spar_file(folder, nodes, lines, options="repeat 120 240"):
+    """Write the chain of the OC3 spar in a file whose titles and headings mean nothing."""
+    sections = (["chain 0.09 77.707 3.84243E8 1.0 0 0 0 0"], nodes, lines, [options])
+    path = folder / "spar.dat"
+    path.write_text("".join("- legs\nnames\nunits\n" + "\n".join(rows) + "\n" for rows in sections))
+    return path
+
+
+@pytest.mark.parametrize(
+    ("nodes", "lines", "tensions"),
+    [  # T[1], T[2] of OpenFAST 5.0.0 with these files, with the platform held in 320 m of water
+        ([ANCHOR, f"2 {FAIRLEAD}"], ["1 chain #902.2 1 2 damage_time 0.1"], [911531.25]),
+        ([ANCHOR, f"2 {FAIRLEAD}"], ["1 chain 902.2 1 2 OMIT_CONTACT"], [961536.19]),
+        ([ANCHOR, f"2 {FAIRLEAD}"], ["1 chain 882 1 2 linear_spring"], [1187747.0]),
+        ([ANCHOR, "1 vessel -5.2 0 -70 5e4 0 # # #"], ["7 chain 902.2 1 2"], [911531.25]),
+        (["1 fix -853.87 0 -150 0 0 # # #", f"2 {FAIRLEAD}"], ["1 chain 870 1 2"], [211560.23]),
+        (
+            [ANCHOR, f"2 {FAIRLEAD}", "3 fix 800 0 -280 0 0 # # #"],
+            ["1 chain 902.2 1 2", "2 chain 870 3 2"],
+            [911531.25, 439153.12],
+        ),
+        (
+            [ANCHOR, "2 connect -500 0 -200 0 0 0 0 0", f"3 {FAIRLEAD}"],
+            ["1 chain 402.2 1 2 omit_contact", "2 chain 500 2 3"],
+            [811030.62, 961536.19],
+        ),
+        (
+            [ANCHOR, "2 connect -300 0 -200 0 0 0 0 0", f"3 {FAIRLEAD}"],
+            ["1 chain 600 1 2", "2 chain 300 2 3 linear_spring"],
+            [671041.06, 671041.06],
+        ),
+    ],
+)
+def test_tensions_are_those_of_openfast(tmp_path, nodes, lines, tensions):
+    path = spar_file(tmp_path, nodes, lines)
+    assert recognise(path) is MAP
+    system = map_mooring(read_map(path), **WATER | {"depth": 320.0})
+    again = map_mooring(read_map(write_map(system, path)), **WATER | {"depth": 320.0})
+    for read in (system, again):
+        computed = mooring_state(read, np.zeros(6)).fairlead_tension[: len(tensions)]
+        assert computed == pytest.approx(tensions, rel=1e-6)  # OpenFAST writes single precision
+
+
+def test_a_node_between_lines_without_contact_hangs_below_the_seabed(tmp_path):
+    """The two segments are the undivided line, whose tension OpenFAST gives as 961536 N."""
+    nodes = [ANCHOR, "2 connect -750 0 -300 0 0 0 0 0", f"3 {FAIRLEAD}"]
+    lines = ["1 chain 102.2 1 2 omit_contact", "2 chain 800 2 3 omit_contact"]
+    system = map_mooring(read_map(spar_file(tmp_path, nodes, lines)), **WATER | {"depth": 320.0})
+    state = mooring_state(system, np.zeros(6))
+    assert state.point_position[1, 2] < -320
+    assert state.fairlead_tension[1] == pytest.approx(961536.19, rel=1e-6)  # single precision
+
+
+def test_an_indented_option_is_skipped_and_reported(tmp_path):
+    """OpenFAST 5.0.0 has one line with this file."""
+    path = spar_file(tmp_path, [ANCHOR, f"2 {FAIRLEAD}"], ["1 chain 902.2 1 2"], " repeat 120 240")
+    assert map_mooring(read_map(path), **WATER).line_names == ("1",)
+    assert [entry.name for entry in omissions(file_account(path, MAP))] == ["repeat"]
 
 
 @pytest.mark.parametrize("dress", ["crlf", "tabs", "latin-1"])

@@ -124,10 +124,12 @@ def _mooring_items(file: MooringFile) -> Iterator[Item]:
 def _map_items(file: MooringFile) -> Iterator[Item]:
     """Yield the cells, with each option and line flag under its own name."""
     for item in _mooring_items(file):
-        if item.section != "options" and (item.section != "lines" or item.column < _MAP_FLAGS):
+        if "options" not in item.section and (item.section != "lines" or item.column < _MAP_FLAGS):
             yield item
-    for line, (name, *values) in file.rows.get("options", []):
-        yield Item(name.lstrip("-"), values or [""], line, section="options")
+    for section in ("options", "indented options"):
+        for line, (name, *values) in file.rows[section]:
+            if name := name.lstrip("-"):  # a row of dashes may close the file
+                yield Item(name, values or [""], line, section=section)
     for line, cells in file.rows["lines"]:
         flags = (flag for flag in list(cells)[_MAP_FLAGS:] if flag[0].isalpha())
         yield from (Item(flag, [""], line, section="lines") for flag in flags)

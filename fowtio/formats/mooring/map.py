@@ -1,11 +1,13 @@
 """MAP++ input files: line dictionary, nodes, lines and the repeat option.
 
 Source of the format: MAP++ documentation (input file and line flags), M. Masciola, National
-Renewable Energy Laboratory.
+Renewable Energy Laboratory, and MAP++ as OpenFAST 5 runs it. MAP++ reads neither titles nor
+labels: the position decides which section, column or node is meant.
 """
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from pathlib import Path
 
@@ -14,43 +16,27 @@ import numpy as np
 from fowtio.atomic import write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines
-from fowtio.formats.mooring.common import (
-    MooringFile,
-    check_width,
-    line_types,
-    other_sections,
-    read_sections,
-    read_table,
-    row_text,
-    rule,
-    section_name,
-    with_names,
-)
-from fowtio.formats.text import number_at
+from fowtio.formats.mooring.common import MooringFile, check_width, line_types, row_text, rule
+from fowtio.formats.openfast.input import tokens
+from fowtio.formats.openfast.syntax import included_lines
+from fowtio.formats.recording import Cells
+from fowtio.formats.text import is_number, number_at
 from model.mooring.system import MooringSystem
 
-_SECTIONS = {
-    "line dictionary": "line types",
-    "line types": "line types",
-    "node properties": "nodes",
-    "line properties": "lines",
-    "solver options": "options",
-}
 _COLUMNS = {
     "line types": "linetype diam massdeninair ea cb cintdamp ca cdn cdt",
     "nodes": "node type x y z m v fx fy fz",
     "lines": "line linetype unstrlen nodeanch nodefair",
+    "options": "",
+    "indented options": "",
 }
+_HEADER_LINES = 3  # of each section: title, names of the columns, and units
+_ANCHOR_ROW = re.compile(r"\s*\d+\s+fix(ed)?\s", re.IGNORECASE)
 _KINDS = {"fix": "fixed", "fixed": "fixed", "vessel": "vessel", "connect": "connect"}
 _WORDS = {"fixed": "Fix", "vessel": "Vessel", "connect": "Connect"}
 # The first versions of MAP took the axial stiffness in kN. Files of later versions kept the heading
 # for newtons; no chain, wire or fibre rope is softer than this per mass.
 _SOFTEST = 1e5  # N m/kg
-_REFUSED_FLAGS = {
-    "linear_spring": "Lines are elastic catenaries",
-    "omit_contact": "Every line has seabed contact",
-    "damage_time": "Lines do not break",
-}
 
 
 def read_map(path: str | Path) -> MooringFile:
@@ -59,20 +45,38 @@ def read_map(path: str | Path) -> MooringFile:
     Returns
     -------
     MooringFile
-        With sections 'line types', 'nodes', 'lines' and 'options'.
+        With sections 'line types', 'nodes', 'lines', 'options', and 'indented options', which
+        MAP++ skips.
 
     Raises
     ------
     FormatError
     """
     path = Path(path)
-    sections = read_sections(path, _SECTIONS, comment="!")
-    columns, units, rows = {}, {}, {}
-    for name, lines in sections.items():
-        columns[name], units[name], rows[name] = read_table(path, name, lines)
-        columns[name] = with_names(columns[name], _COLUMNS.get(name, ""))
-    others = other_sections(path, _SECTIONS)
-    file = MooringFile(path=path, columns=columns, units=units, rows=rows, other_sections=others)
+    rows: dict[str, list] = {name: [] for name in _COLUMNS}
+    units = {}
+    sections = iter(_COLUMNS)
+    section = next(sections)
+    title_line = 1
+    for i, line in enumerate(included_lines(path), start=1):
+        words = tokens(line.split("!")[0])
+        if i == title_line or not words:
+            continue
+        if i < title_line + _HEADER_LINES:
+            if any(map(is_number, words)):
+                expected = f"column names and units under the title of the section of {section}"
+                hint = "MAP++ skips two lines here, and would lose this row; add the missing line"
+                raise FormatError(path, i, expected, line, hint)
+            units[section] = line.lower().split()
+        elif section == "options" and line[0].isspace():
+            rows["indented options"].append((i, Cells(words, path, i)))
+        elif section != "options" and words[0].startswith("-"):
+            section = next(sections)
+            title_line = i
+        else:
+            rows[section].append((i, Cells(words, path, i)))
+    columns = {name: names.split() for name, names in _COLUMNS.items()}
+    file = MooringFile(path=path, columns=columns, units=units, rows=rows)
     check_width(file, {"line types": 5, "nodes": 10, "lines": 5})
     return file
 
@@ -82,7 +86,7 @@ def map_mooring(
 ) -> MooringSystem:
     """Return the mooring system of a MAP++ file.
 
-    Lines are named 1, 2, ... in the order of MAP++'s tensions T[1], T[2], ...
+    Nodes and lines are named 1, 2, ... in the order of their rows, as in MAP++'s T[1], T[2], ...
 
     Parameters
     ----------
@@ -96,21 +100,16 @@ def map_mooring(
     Raises
     ------
     FormatError
-        Also for what is not modelled: line flags LINEAR_SPRING, OMIT_CONTACT and DAMAGE_TIME,
-        lengths or masses to be found by iteration.
     """
     file.identifiers("line types")
-    ids = file.identifiers("nodes")
-    types = {row[0].lower(): (i, row) for i, row in file.rows["line types"]}
     points = [_node(file.path, i, row, depth) for i, row in file.rows["nodes"]]
-    in_kilonewtons = "(kn)" in file.units["line types"][3:4]
-    lines = [_line(file.path, i, row, types, ids, in_kilonewtons) for i, row in file.rows["lines"]]
     deepest = max((-point[1][2] for point in points if point[0] == "fixed"), default=0.0)
     if deepest > depth / 2:  # MAP++ ignores the depth: a line rests at the level of its anchor
         depth = float(deepest)
+    lines = [_line(file, i, row, points, depth, density) for i, row in file.rows["lines"]]
     angles = np.radians((0.0, *_repeat(file)))
     try:
-        return _repeated(points, ids, lines, angles, depth, gravity, density)
+        return _repeated(points, lines, angles, depth, gravity, density)
     except ValueError as error:
         raise FormatError(
             file.path, expected="a possible mooring system", hint=str(error)
@@ -140,6 +139,10 @@ def write_map(system: MooringSystem, path: str | Path) -> Path:
         ends = f"{system.end_a[j] + 1}  {system.end_b[j] + 1}"
         length = row_text([system.length[j]])
         text.append(f"{j + 1}  type{kind + 1}  {length}  {ends}  tension_fair tension_anch")
+        if system.weight_per_length[j] == 0:  # MAP++ has no catenary without weight
+            text[-1] += " linear_spring"
+        if system.seabed_offset[j] == np.inf:
+            text[-1] += " omit_contact"
     text += [rule("SOLVER OPTIONS"), "Option", "(-)", "outer_tol 1e-6"]
     write_file(path, "\n".join(text) + "\n")
     return Path(path)
@@ -159,12 +162,12 @@ def _node_text(system: MooringSystem, i: int) -> str:
 
 def _repeat(file: MooringFile) -> list[float]:
     """Return the angles of the repeat option [deg]."""
-    repeats = [(i, row) for i, row in file.rows.get("options", []) if row[0].lower() == "repeat"]
+    repeats = [(i, row) for i, row in file.rows["options"] if row[0].lower() == "repeat"]
     return [number_at(file.path, i, text) for i, row in repeats for text in row[1:]]
 
 
 def _value(path: Path, i: int, text: str) -> float:
-    """Return a number that may be marked as unknown by '#'; zero for the mark alone."""
+    """Return a number that may be marked as a guess by '#'; zero for the mark alone."""
     return number_at(path, i, text.lstrip("#") or "0")
 
 
@@ -177,41 +180,42 @@ def _node(path: Path, i: int, row: list[str], depth: float) -> tuple:
         -depth if text.lower().lstrip("#") == "depth" else _value(path, i, text)
         for text in row[2:5]
     ]
-    mass, volume, *force = (_value(path, i, text) for text in row[5:10])
-    if kind == "connect" and any(text.startswith("#") for text in row[5:10]):
-        expected = "numbers for mass, volume and forces of a Connect node"
-        raise FormatError(path, i, expected, " ".join(row[5:10]))
-    if kind == "vessel" and (mass or volume):
-        hint = "Count them in the platform's mass"
-        raise FormatError(path, i, "mass 0 and volume 0 of a Vessel node", " ".join(row[5:7]), hint)
-    return kind, np.array(position), mass, volume, np.array(force) * (kind == "connect")
+    # MAP++ applies mass, volume and force to Connect nodes only.
+    mass, volume, *force = (_value(path, i, t) if kind == "connect" else 0.0 for t in row[5:10])
+    return kind, np.array(position), mass, volume, np.array(force)
 
 
 def _line(
-    path: Path, i: int, row: list[str], types: dict, ids: list[str], in_kilonewtons: bool
+    file: MooringFile, i: int, row: list[str], points: list[tuple], depth: float, density: float
 ) -> tuple:
-    """Return ends, length, mass per length, diameter, axial stiffness and friction of one line."""
+    """Return ends, length, mass per length, diameter, EA, friction and seabed offset of a line."""
+    path = file.path
+    types = {cells[0].lower(): (line, cells) for line, cells in file.rows["line types"]}
     if row[1].lower() not in types:
         raise FormatError(path, i, "a line type of the file", row[1], f"Known: {', '.join(types)}")
-    for node in row[3:5]:
-        if node not in ids:
-            raise FormatError(path, i, "a node of the node table", node)
-    for flag in row[5:]:
-        if flag.lower() in _REFUSED_FLAGS:
-            hint = _REFUSED_FLAGS[flag.lower()]
-            raise FormatError(path, i, "line flags that fowtio models", flag, hint)
-    if row[2].startswith("#"):
-        hint = "A length to be found by iteration is not modelled"
-        raise FormatError(path, i, "an unstretched length", row[2], hint)
     type_line, line_type = types[row[1].lower()]
     diameter, mass, stiffness, friction = (number_at(path, type_line, v) for v in line_type[1:5])
-    if in_kilonewtons and stiffness < _SOFTEST * mass:
+    if "(kn)" in file.units.get("line types", [])[3:4] and stiffness < _SOFTEST * mass:
         stiffness *= 1000
-    length = number_at(path, i, row[2])
-    return ids.index(row[3]), ids.index(row[4]), length, mass, diameter, stiffness, friction
+    for node in row[3:5]:
+        if number_at(path, i, node) not in range(1, len(points) + 1):
+            hint = "MAP++ numbers the nodes by their rows, whatever their labels are"
+            raise FormatError(path, i, f"a node from 1 to {len(points)}", node, hint)
+    anchor, fairlead = (int(number_at(path, i, node)) - 1 for node in row[3:5])
+    flags = [flag.lower() for flag in row[5:]]
+    if "linear_spring" in flags:  # it has no weight, and is straight like a neutrally buoyant line
+        mass = density * np.pi / 4 * diameter**2
+    anchor_z = points[anchor][1][2]
+    if "omit_contact" in flags:
+        offset = np.inf
+    elif points[anchor][0] == "fixed" and anchor_z < points[fairlead][1][2]:
+        offset = -anchor_z - depth
+    else:
+        offset = 0.0
+    return anchor, fairlead, _value(path, i, row[2]), mass, diameter, stiffness, friction, offset
 
 
-def _repeated(points, ids, lines, angles, depth, gravity, density) -> MooringSystem:
+def _repeated(points, lines, angles, depth, gravity, density) -> MooringSystem:
     """Return the system with all points and lines copied around the vertical axis.
 
     MAP++ turns the copies clockwise seen from above: a line towards 60 degrees repeated at 240
@@ -221,8 +225,9 @@ def _repeated(points, ids, lines, angles, depth, gravity, density) -> MooringSys
         np.array([[np.cos(a), np.sin(a), 0], [-np.sin(a), np.cos(a), 0], [0, 0, 1]]) for a in angles
     ]
     copies = range(len(angles))
+    ids = range(1, len(points) + 1)
     end_a, end_b, *values = (np.array(column) for column in zip(*lines, strict=True))
-    length, mass, diameter, stiffness, friction = (np.tile(v, len(angles)) for v in values)
+    length, mass, diameter, stiffness, friction, offset = (np.tile(v, len(angles)) for v in values)
     return MooringSystem(
         point_names=tuple(f"{n}" if k == 0 else f"{n}.{k + 1}" for k in copies for n in ids),
         point_kind=tuple(p[0] for _ in copies for p in points),
@@ -238,6 +243,7 @@ def _repeated(points, ids, lines, angles, depth, gravity, density) -> MooringSys
         diameter=diameter,
         axial_stiffness=stiffness,
         seabed_friction=friction,
+        seabed_offset=offset,
         depth=depth,
         gravity=gravity,
         density=density,
@@ -245,8 +251,8 @@ def _repeated(points, ids, lines, angles, depth, gravity, density) -> MooringSys
 
 
 def _recognises(path, head: bytes) -> bool:
-    names = {section_name(line, _SECTIONS) for line in head_lines(head) if line[:3] == "---"}
-    return {"nodes", "lines"} <= names and b"numsegs" not in head.lower()
+    # MoorDyn has the same rows of anchors, but its lines have a number of segments.
+    return any(map(_ANCHOR_ROW.match, head_lines(head))) and b"numsegs" not in head.lower()
 
 
 def _describe(file: MooringFile) -> list[tuple[str, str]]:
