@@ -30,7 +30,7 @@ def contour(
     hub_height: Annotated[float | None, option("hub height [m]; needed with a record")] = None,
     depth: Annotated[float | None, option("water depth [m]; needed with a record")] = None,
     wind_height: Annotated[
-        float | None, option("height of the wind speeds of a record [m]; default: 10")
+        float | None, option("height of a record's wind [m]; default: as in its heading, or 10")
     ] = None,
     shear: Annotated[float | None, option("wind shear exponent; default: 0.14")] = None,
     wind: Annotated[

@@ -204,6 +204,15 @@ def _check_table(omega, spectrum) -> None:
 # --- spectra --------------------------------------------------------------------------------------
 
 
+# Tz, Tm01 and Te over Tp of JONSWAP spectra, as cubic polynomials of gamma. The first two are those
+# of DNV-RP-C205, section 3.5.5, the last that of the 23rd ITTC's committee on waves (2002).
+PERIOD_RATIOS = {
+    "zero_crossing_period": (0.6673, 0.05037, -0.006230, 0.0003341),
+    "mean_period": (0.7303, 0.04936, -0.006556, 0.0003610),
+    "energy_period": (0.8255, 0.03852, -0.005537, 0.0003154),
+}
+
+
 def default_gamma(significant_height: float, peak_period: float) -> float:
     """Return the JONSWAP peak factor recommended for a sea state.
 
@@ -232,18 +241,19 @@ def default_gamma(significant_height: float, peak_period: float) -> float:
 
 
 def peak_period_of(
-    significant_height: ArrayLike, zero_crossing_period: ArrayLike, gamma: ArrayLike = 0.0
+    significant_height: ArrayLike,
+    period: ArrayLike,
+    gamma: ArrayLike = 0.0,
+    kind: str = "zero_crossing_period",
 ) -> NDArray:
-    """Return Tp (...) [s] of JONSWAP seas from Hs [m] and Tz [s]; gamma 0 is the `default_gamma`.
+    """Return Tp (...) [s] of JONSWAP seas from Hs [m] and another period [s] of `PERIOD_RATIOS`.
 
-    References
-    ----------
-    DNV-RP-C205, section 3.5.5: Tz / Tp as a cubic polynomial of gamma.
+    A gamma of 0 is the `default_gamma`.
     """
     steepness = np.linspace(3.6, 5.0, 57)  # Tp / sqrt(Hs)
-    cubic = np.polynomial.Polynomial([0.6673, 0.05037, -0.006230, 0.0003341])
+    cubic = np.polynomial.Polynomial(PERIOD_RATIOS[kind])
     ratio = cubic(np.array([default_gamma(1.0, x) for x in steepness]))
-    period, height = np.asarray(zero_crossing_period), np.maximum(significant_height, 1e-12)
+    period, height = np.asarray(period), np.maximum(significant_height, 1e-12)
     default, given = np.interp(period / np.sqrt(height), steepness * ratio, ratio), np.array(gamma)
     return period / np.where(given > 0, cubic(given), default)
 

@@ -39,6 +39,7 @@ _SPEED = {
     "m s**-1": 1.0,
     "ms-1": 1.0,
     "m.s-1": 1.0,
+    "meter second-1": 1.0,
     "kn": KNOT,
     "kt": KNOT,
     "kts": KNOT,
@@ -77,7 +78,7 @@ QUANTITIES = {
     "wind_speed": Quantity(
         patterns=(
             rf"u\d*{_HEIGHT}",
-            r"ws\d*",
+            rf"ws\d*{_HEIGHT}",
             "wspd",
             "wind",
             r"ff\d*",
@@ -94,7 +95,7 @@ QUANTITIES = {
     ),
     "significant_height": Quantity(
         patterns=(
-            "hs",
+            "(wave ?)?hs",
             "hm0",
             "swh",
             "wvht",
@@ -112,7 +113,7 @@ QUANTITIES = {
     ),
     "peak_period": Quantity(
         patterns=(
-            "tp",
+            "(wave ?)?tp",
             "dpd",
             "pp1d",
             "vtpk",
@@ -129,14 +130,15 @@ QUANTITIES = {
     ),
     "zero_crossing_period": Quantity(
         patterns=(
-            "tz",
+            "(wave ?)?tz",
             "t02",
-            "tm02",
+            "tm0?2",
             "mp2",
             "vtm02",
             "apd",
             "zero[ -]?(up|down)?[ -]?crossing (wave )?period",
             "mean zero.*period",
+            "sea surface wave mean period .* second frequency moment",
         ),
         units=_TIME,
         low=0.5,
@@ -145,10 +147,8 @@ QUANTITIES = {
     ),
     "wind_deviation": Quantity(
         patterns=(
-            "sigma",
-            "std",
-            "sigma ?u",
-            "wind ?speed ?(std|sd|sigma)",
+            f"(std|sigma( ?u)?){_HEIGHT}",
+            f"wind ?speed ?(std|sd|sigma){_HEIGHT}",
             "standard deviation( of wind speed)?",
             "ws ?std",
         ),
@@ -179,13 +179,33 @@ QUANTITIES = {
             "pdir",
             "wavedir.*",
             r"(mean |peak )?(sea surface )?wave (from |to |coming from |going to )?dir(ection)?.*",
-            "dp",
+            "(wave ?)?dp",
+            "vped",
             "dir",
         ),
         units=_ANGLE,
         low=-2 * 180 * _DEG,
         high=4 * 180 * _DEG,
         what="wave direction",
+    ),
+}
+QUANTITIES |= {
+    "energy_period": replace(
+        QUANTITIES["peak_period"],
+        patterns=(
+            "te|v?tm-?10|(wave )?energy period",
+            "mwp|(mean )?wave period",  # as ERA5 and Open-Meteo call it
+            "sea surface wave mean period .* inverse frequency moment",
+        ),
+        what="energy period",
+    ),
+    "mean_period": replace(
+        QUANTITIES["peak_period"],
+        patterns=(
+            "t01|v?tm0?1|mp1|mean absolute period",
+            "sea surface wave mean period .* first frequency moment",
+        ),
+        what="mean period Tm01",
     ),
 }
 _PARTITIONS = {"wind_sea": "(wind ?(sea|waves?)|sea|ww)", "swell": "((total )?swell ?1?|sw1?)"}
@@ -208,14 +228,19 @@ QUANTITIES |= {
 }
 QUANTITIES |= {
     "turbulence_intensity": Quantity(
-        patterns=("ti", "turbulence( intensity)?"),
+        patterns=(f"(ti|turbulence( intensity)?){_HEIGHT}",),
         units={"fraction": 1.0, "%": 0.01},
         low=0.0,
         high=1.0,
         what="turbulence intensity",
     ),
     "current_speed": Quantity(
-        patterns=("(surface )?cur(rent)? ?(speed|spd|velocity)?", "cspd", "cs", "sea water speed"),
+        patterns=(
+            f"(surface |ocean )?cur(rent)? ?(speed|spd|velocity)?{_HEIGHT}",
+            "cspd",
+            "cs",
+            "sea water speed",
+        ),
         units=_SPEED | {"cm/s": 0.01},
         low=0.0,
         high=10.0,
@@ -224,7 +249,7 @@ QUANTITIES |= {
     "current_heading": replace(
         QUANTITIES["wave_heading"],
         patterns=(
-            "(surface )?cur(rent)? ?(from |to )?dir(ection)?.*",
+            "(surface |ocean )?cur(rent)? ?(from |to )?dir(ection)?.*",
             "cdir",
             "sea water (velocity )?(from|to) direction",
         ),
@@ -236,7 +261,8 @@ _PARTITION = re.compile(r"swell|wind ?(sea|waves?)")
 _NO_BEARING = re.compile(r"\b(spread(ing)?|spr|width|std|sd|sigma|deviation|cartesian)\b")
 _NO_SENSE = re.compile(r"\b(relative|respect|ref\w*|\d+) to\b|\bfrom (true |grid )?(north|n)\b")
 _OF_DIRECTION = re.compile(
-    r"\b(true|north|n|from|coming|going|to|towards?|clockwise|cw|nautical)\b|[,.]"
+    r"\b(true|north|n|from|coming|going|to|towards?|clockwise|cw|nautical|meteorological"
+    r"|oceanographic)\b|[,.()]"
 )
 _TOWARDS = re.compile(r"\b(to|towards?|going to|propagation|oceanographic)\b")
 _FROM = re.compile(r"\b(from|coming|meteorological)\b|^mwd$|^wdir$|^vmdr$")
@@ -256,6 +282,7 @@ def split_heading(heading: str) -> tuple[str, str]:
     found = _UNIT.search(heading)
     unit = found[1].strip().lower() if found else ""
     name = _UNIT.sub("", heading) if found else heading
+    name = name.removesuffix("_0")  # MHKiT appends the index of the location
     return " ".join(name.replace("_", " ").lower().split()), unit
 
 
@@ -276,9 +303,9 @@ def quantities_of(heading: str) -> list[str]:
 
 
 def measurement_height(heading: str) -> float | None:
-    """Return the height [m] in the heading of a wind speed, such as "U10" or "wind at 90 m"."""
+    """Return the height or depth [m] in a heading, such as "U10" or "wind at 90 m"."""
     found = re.search(r"(\d+) ?m?( height)?$", split_heading(heading)[0])
-    return float(found[1]) or None if found else None
+    return float(found[1]) if found else None
 
 
 def direction_sense(heading: str) -> str:

@@ -22,19 +22,21 @@ from fowtio.formats.metocean.columns import (
     QUANTITIES,
     angle_unit,
     direction_sense,
+    measurement_height,
     quantities_of,
     split_heading,
 )
 from fowtio.formats.metocean.table import (
-    TIME_PARTS,
-    is_heading,
+    heading_line,
     is_time,
+    names_record,
     read_table,
-    split_line,
+    split_headings,
     time_parts,
     times,
 )
 from model.describe import brief_repr
+from model.environment.sea import PERIOD_RATIOS
 
 _MISSING_TEXT = {"", "nan", "na", "n/a", "null", "none", "-", "--", "mm", "nat"}
 SENTINELS = (
@@ -54,12 +56,18 @@ SENTINELS = (
     1e20,
     9.969209968386869e36,
 )
+_PLACE = ("latitude", "longitude", "lat", "lon")
+_PEAK_DIRECTION = re.compile(r"peak|pdir|dp|vped|maximum", re.IGNORECASE)
+_SAMPLED = ("significant_height", "wind_sea_height", "wind_speed", "peak_period", *PERIOD_RATIOS)
+_LONGEST_STEP = 6 * 3600.0  # s; a quantity that is rarer is taken to have gaps, not a step
 _TITLES = {
     "wind_speed": "wind speed (m/s)",
     "wind_deviation": "standard deviation of wind speed (m/s)",
     "significant_height": "significant wave height (m)",
     "peak_period": "peak period (s)",
     "zero_crossing_period": "zero-up-crossing period (s)",
+    "energy_period": "energy period (s)",
+    "mean_period": "Tm01 (s)",
     "wind_heading": "wind from direction (deg)",
     "wave_heading": "wave from direction (deg)",
     "wind_sea_height": "wind sea Hs (m)",
@@ -137,9 +145,10 @@ class Metocean:
         UTC, ascending.
     values : mapping of (n,) array
         By quantity, SI, NaN where doubtful: wind_speed, wind_deviation [m/s], significant_height
-        [m], peak_period, zero_crossing_period [s], wind_heading, wave_heading [rad] of propagation,
-        0 along +x, counter-clockwise, in [0, 2π). Likewise height, period (Tp) and heading after
-        wind_sea_ and swell_, current_speed, current_heading, and turbulence_intensity [-].
+        [m], peak_period, zero_crossing_period, energy_period, mean_period (Tm01) [s], wind_heading,
+        wave_heading [rad] of propagation, 0 along +x, counter-clockwise, in [0, 2π). Likewise
+        height, period (Tp) and heading after wind_sea_ and swell_, current_speed, current_heading,
+        and turbulence_intensity [-].
     """
 
     time: np.ndarray
@@ -156,6 +165,10 @@ class Metocean:
                 self.source, expected=f"a column of {quantity}", found=", ".join(self.values)
             )
         return self.values[quantity]
+
+    def heading(self, quantity: str) -> str:
+        """Return the heading of the column of a quantity, empty without one."""
+        return next((column[1] for column in self.report.columns if column[0] == quantity), "")
 
     def complete(self, *quantities: str) -> np.ndarray:
         """Return the rows in which all the quantities are there.
@@ -176,7 +189,7 @@ class Metocean:
 
 @dataclass
 class _Count:
-    """Counts of what is wrong, by quantity."""
+    """Which rows are wrong, by quantity."""
 
     missing: dict = field(default_factory=dict)
     sentinel: dict = field(default_factory=dict)
@@ -192,6 +205,7 @@ def read_metocean(
     units: Mapping[str, str] | None = None,
     direction: str | None = None,
     x_bearing: float = 90.0,
+    wind_height: float = 100.0,
     time_zone: str = "UTC",
     day_first: bool | None = None,
     sentinels: tuple[float, ...] = SENTINELS,
@@ -213,6 +227,8 @@ def read_metocean(
     x_bearing : float
         Compass bearing of the +x axis [deg, clockwise from north]; 90 puts x to the east, y to the
         north.
+    wind_height : float
+        Of wind at several heights, the nearest to this one is read [m].
     time_zone : str
         Of times without their own.
     day_first : bool, optional
@@ -233,8 +249,8 @@ def read_metocean(
     clock = set() if "time" in given else set(time_parts(table).values())
     count = _Count()
     if "wind_speed" not in given:
-        table = _wind_of_components(path, table, attributes, count.notes)
-    names = _chosen(path, [h for h in table if h not in clock], given)
+        table = _wind_of_components(path, table, attributes, wind_height, count.notes)
+    names = _chosen(path, [h for h in table if h not in clock], given, wind_height, count.notes)
     time = times(path, table, given.get("time"), time_zone, day_first, count.notes)
     values, used = {}, []
     for quantity, heading in names.items():
@@ -243,8 +259,16 @@ def read_metocean(
             stated, column = _intensity(column, stated or split_heading(heading)[1], count)
         unit, factor = _unit(path, quantity, heading, stated)
         raw = _numbers(column, quantity, count)
-        values[quantity] = _believable(raw, factor, quantity, sentinels, count)
+        believable = _believable(raw, factor, quantity, sentinels, count)
+        if np.isnan(believable).all():  # a buoy has the columns of sensors that it lacks
+            count.notes.append(f"{heading}: left out, because it has no valid value")
+            continue
+        values[quantity] = believable
         used.append((quantity, heading, unit, factor))
+    if not values:
+        raise FormatError(
+            path, expected="valid values", found=f"none in {', '.join(names.values())}"
+        )
     for quantity in HEADINGS:
         if quantity in values:
             sense = direction or direction_sense(names[quantity])
@@ -259,23 +283,24 @@ def read_metocean(
                 )
             bearing = np.degrees(values[quantity]) + (0.0 if sense == "to" else 180.0)
             values[quantity] = np.radians((x_bearing - bearing) % 360)
-    record = _ordered(path, time, values, tuple(used), count, len(table))
-    taken = {*names.values(), *clock, *given.values()}
-    unused = tuple(h for h in table if h and h not in taken and not is_time(h))
+    record = _ordered(path, time, values, tuple(used), count)
+    taken = {*clock, *given.values()}
+    unknown = (h for h in table if h and h not in taken and not is_time(h) and not quantities_of(h))
+    unused = tuple(h for h in unknown if split_heading(h)[0] not in _PLACE)
     return replace(record, report=replace(record.report, unused=unused))
 
 
 # --- columns --------------------------------------------------------------------------------------
 
 
-def _wind_of_components(path: Path, table, attributes: dict, notes: list[str]):
-    """Replace eastward and northward wind (u10, v10, ...) by speed and direction at the top."""
+def _wind_of_components(path: Path, table, attributes: dict, height: float, notes: list[str]):
+    """Replace eastward and northward wind (u10, v10, ...) by speed and direction near a height."""
     names = {split_heading(heading)[0]: heading for heading in table}
     heights = [n[1:] for n in names if re.fullmatch(r"u\d+", n) and f"v{n[1:]}" in names]
     if not heights:
         return table
-    top = max(heights, key=int)
-    pair = names[f"u{top}"], names[f"v{top}"]
+    level = min(heights, key=lambda z: abs(int(z) - height))
+    pair = names[f"u{level}"], names[f"v{level}"]
     east, north = (
         pd.to_numeric(table[h], errors="coerce").to_numpy(dtype=float)
         * _unit(path, "wind_speed", h, attributes.get(h, ""))[1]
@@ -284,11 +309,13 @@ def _wind_of_components(path: Path, table, attributes: dict, notes: list[str]):
     speed = np.hypot(east, north)
     bearing = np.where(speed <= QUANTITIES["wind_speed"].high, np.arctan2(east, north), np.nan)
     notes.append(f"{' and '.join(pair)}: taken as the eastward and northward wind")
-    derived = {f"wind speed at {top} m": speed, "wind to direction (rad)": bearing}
+    derived = {f"wind speed at {level} m": speed, "wind to direction (rad)": bearing}
     return table.drop(columns=[names[c + h] for c in "uv" for h in heights]).assign(**derived)
 
 
-def _chosen(path: Path, headings: list[str], given: dict[str, str]) -> dict[str, str]:
+def _chosen(
+    path: Path, headings: list[str], given: dict[str, str], wind_height: float, notes: list[str]
+) -> dict[str, str]:
     """Return the heading of each quantity, given or found."""
     out = {}
     for quantity, heading in given.items():
@@ -304,6 +331,10 @@ def _chosen(path: Path, headings: list[str], given: dict[str, str]) -> dict[str,
             continue
         found = [h for h in headings if quantity in quantities_of(h) and h not in given.values()]
         found = [h for h in found if len(quantities_of(h)) == 1] or found
+        if len(found) > 1:
+            candidates = ", ".join(found)
+            found = _preferred(quantity, found, wind_height)
+            notes.append(f"{found[0]}: taken as the {QUANTITIES[quantity].what}, of {candidates}")
         if len(found) > 1:
             hint = f"Keep one, or choose it in Python: columns={{{quantity!r}: {found[0]!r}}}"
             raise FormatError(
@@ -322,6 +353,20 @@ def _chosen(path: Path, headings: list[str], given: dict[str, str]) -> dict[str,
             hint="Name them with columns={...}",
         )
     return out
+
+
+def _preferred(quantity: str, headings: list[str], wind_height: float) -> list[str]:
+    """Return the best columns of a quantity: at the right level, and a mean before a peak."""
+    levels = {h: z for h in headings if (z := measurement_height(h)) is not None}
+    if len(levels) > 1 and quantity.startswith(("wind", "turbulence", "current")):
+        target = 0.0 if quantity.startswith("current") else wind_height
+        nearest = min(levels.values(), key=lambda z: abs(z - target))
+        return [heading for heading, z in levels.items() if z == nearest]
+    return [
+        heading
+        for heading in headings
+        if not (quantity in HEADINGS and _PEAK_DIRECTION.search(heading))
+    ] or headings
 
 
 def _unit(path: Path, quantity: str, heading: str, given: str) -> tuple[str, float]:
@@ -359,9 +404,10 @@ def _numbers(column, quantity: str, count: _Count) -> np.ndarray:
     """
     values = pd.to_numeric(column, errors="coerce").to_numpy(dtype=float)
     bad = ~np.isfinite(values)
-    text = column[bad].map(lambda t: str(t).strip().lower())
-    missing = int(text.isin(_MISSING_TEXT).sum())
-    count.missing[quantity], count.unreadable[quantity] = missing, int(bad.sum()) - missing
+    missing = bad.copy()
+    missing[bad] = column[bad].map(lambda t: str(t).strip().lower()).isin(_MISSING_TEXT)
+    count.missing[quantity] = missing
+    count.unreadable[quantity] = bad & ~missing
     return np.where(bad, np.nan, values)
 
 
@@ -375,25 +421,61 @@ def _believable(
     listed = np.isclose(raw[:, None], np.array(sentinels), rtol=1e-6, atol=0).any(axis=1)
     if (raw[~listed] > 180).any() and not (raw[~listed] < 0).any():  # -99 among bearings
         outside |= listed & (raw < 0)
-    sentinel = outside & listed
-    count.sentinel[quantity] = int(sentinel.sum())
-    count.out_of_range[quantity] = int((outside & ~sentinel).sum())
+    count.sentinel[quantity] = outside & listed
+    count.out_of_range[quantity] = outside & ~listed
     return np.where(outside, np.nan, values)
 
 
 # --- order ----------------------------------------------------------------------------------------
 
 
-def _ordered(
-    path: Path, time: np.ndarray, values: dict, used: tuple, count: _Count, rows: int
-) -> Metocean:
+def _at_common_step(time: np.ndarray, values: dict, notes: list[str]) -> tuple[np.ndarray, dict]:
+    """Return which rows are kept if wind and waves are sampled at different rates, and the values.
+
+    The rarest of them gives the times. A value that is missing there is taken from the nearest row
+    within half a step, because a buoy may report the parts of one sea state in adjacent rows.
+    """
+    seconds = (time - np.datetime64("1970")) / np.timedelta64(1, "s")
+    valid = {q: pd.Series(v, seconds).dropna().groupby(level=0).first() for q, v in values.items()}
+    intervals = {q: valid[q].index.to_series().diff() for q in _SAMPLED if q in valid}
+    steps = {q: series.quantile(0.5, interpolation="lower") for q, series in intervals.items()}
+    steps = {q: step for q, step in steps.items() if step <= _LONGEST_STEP}
+    everything = np.full(len(time), True)
+    if not steps:
+        return everything, values
+    rarest = max(steps, key=steps.__getitem__)
+
+    def nearest(quantity: str, fraction: float) -> np.ndarray:
+        reach = fraction * steps[rarest]
+        return valid[quantity].reindex(seconds, method="nearest", tolerance=reach).to_numpy()
+
+    # A row at a whole step from the next value stays, because that value is really missing.
+    between = np.isnan(values[rarest]) & np.isfinite(nearest(rarest, 0.9))
+    if not between.any():
+        return everything, values
+    notes.append(
+        f"{between.sum()} rows are left out, because the {QUANTITIES[rarest].what} is given only"
+        f" every {steps[rarest] / 60:g} minutes"
+    )
+    return ~between, {q: np.where(np.isnan(v), nearest(q, 0.5), v) for q, v in values.items()}
+
+
+def _ordered(path: Path, time: np.ndarray, values: dict, used: tuple, count: _Count) -> Metocean:
     """Return the record sorted by time, each time once, with its report."""
     bad = np.isnat(time)
     if bad.all():
         raise FormatError(
             path, expected="times that can be read", found="none in the column of time"
         )
-    time, values = time[~bad], {k: v[~bad] for k, v in values.items()}
+    kept, values = _at_common_step(time, values, count.notes)
+    wrong: dict = {
+        kind: {
+            q: int(np.sum(getattr(count, kind)[q] & kept & np.isnan(v))) for q, v in values.items()
+        }
+        for kind in _WRONG
+    }
+    time = time[kept & ~bad]
+    values = {k: v[kept & ~bad] for k, v in values.items()}
     unsorted = int(np.sum(np.diff(time) < np.timedelta64(0)))
     order = np.argsort(time, kind="stable")
     time, values = time[order], {k: v[order] for k, v in values.items()}
@@ -402,12 +484,9 @@ def _ordered(
     step = float(np.median(seconds)) if len(seconds) else 0.0
     holes = np.round(seconds / step).astype(int) - 1 if step > 0 else np.zeros(0, dtype=int)
     report = MetoceanReport(
-        rows=rows,
+        rows=len(bad),
         columns=used,
-        missing=count.missing,
-        sentinel=count.sentinel,
-        out_of_range=count.out_of_range,
-        unreadable=count.unreadable,
+        **wrong,
         bad_times=int(bad.sum()),
         duplicates=duplicates,
         conflicting=conflicting,
@@ -477,14 +556,9 @@ def _recognises(path, head: bytes) -> bool:
         return True
     if head.startswith(b"PK\x03\x04"):
         return Path(path).suffix.lower() in (".xlsx", ".xlsm")
-    for line in head_lines(head)[:50]:
-        if is_heading(line):
-            separator = next((s for s in ("\t", ";", ",") if s in line), None)
-            parts = split_line(line.lstrip("# "), separator)
-            return any(
-                is_time(p) or split_heading(p)[0] in TIME_PARTS["year"] for p in parts
-            ) and any(quantities_of(p) for p in parts)
-    return False
+    lines = head_lines(head)
+    start = heading_line(lines)
+    return start is not None and names_record(split_headings(lines[start]))
 
 
 def _describe(record: Metocean) -> list[tuple[str, str]]:

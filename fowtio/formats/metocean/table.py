@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
+from collections.abc import Sequence
 from pathlib import Path
 
 import numpy as np
@@ -25,6 +26,7 @@ _TIME_NAMES = (
     "zeit",
 )
 _CLOCK = re.compile(r"\d{1,2}:\d{2}(:\d{2})?")
+_PREAMBLE = 200  # lines above the headings; some providers describe every column there
 TIME_PARTS = {
     "year": ("year", "yyyy", "yy", "yr"),
     "month": ("month", "mm", "mo", "mon"),
@@ -40,7 +42,8 @@ def read_table(path: Path) -> tuple:
     Returns
     -------
     units : dict of str
-        Unit by heading where the file has them as attributes or in a row below the headings.
+        Unit by heading where the file has them as attributes, in comments or in a row below the
+        headings.
 
     Raises
     ------
@@ -69,15 +72,23 @@ def _text(path: Path) -> tuple:
     Separator, heading and line of units are found by looking.
     """
     lines = read_lines(path)
-    start = next((i for i, line in enumerate(lines) if is_heading(line)), None)
+    start = heading_line(lines)
     if start is None or start + 1 >= len(lines):
         raise FormatError(path, 1, expected="a line of headings and rows below it", found=lines[0])
-    separator = next((s for s in ("\t", ";", ",") if s in lines[start]), None)
-    headings = split_line(lines[start].lstrip("# "), separator)
-    body, units = start + 1, dict[str, str]()
+    separator = _separator(lines[start])
+    headings = split_headings(lines[start])
+    # Comments such as "#thq;sea_surface_wave_to_direction;Total mean wave direction;degree"
+    legend = (split_headings(line) for line in lines[:start])
+    units = {
+        row[0]: _unit_and_sense(row[3], row[1])
+        for row in legend
+        if len(row) == 4 and is_unit(row[3])
+    }
+    body = start + 1
     while (
         body < len(lines)
-        and (lines[body].startswith("#") or not re.search(r"\d", lines[body]))
+        # The only digits in a line of units are exponents, as in "m s-1".
+        and (lines[body].startswith("#") or not re.search(r"(?<![-^*])\d", lines[body]))
         and lines[body].strip()
     ):
         if separator or len(lines[body].split()) <= len(headings):
@@ -101,16 +112,42 @@ def _text(path: Path) -> tuple:
     return table, units
 
 
-def is_heading(line: str) -> bool:
-    """Return whether a line is a heading: two words or more that mean a time or a quantity."""
-    separator = next((s for s in ("\t", ";", ",") if s in line), None)
-    parts = split_line(line.lstrip("# "), separator)
-    known = [
-        p
-        for p in parts
-        if quantities_of(p) or is_time(p) or split_heading(p)[0] in TIME_PARTS["year"]
-    ]
-    return len(parts) > 1 and bool(known) and not re.match(r"\s*[-+]?\d", line.lstrip("#"))
+def heading_line(lines: Sequence[str]) -> int | None:
+    """Return the index of the line of headings, None if no line names a time or a quantity.
+
+    Lines above it may name some too. The best line has both, is no comment, and names the most.
+    """
+    ranks = {}
+    for i, line in enumerate(lines[:_PREAMBLE]):
+        words = [] if re.match(r"#*\s*[-+]?\d", line) else split_headings(line)
+        known = sum(bool(quantities_of(word)) or _names_time(word) for word in words)
+        if known and len(words) > 1:
+            ranks[i] = (names_record(words), not line.startswith("#"), known)
+    return max(ranks, key=ranks.__getitem__, default=None)
+
+
+def names_record(headings: Sequence[str]) -> bool:
+    """Return whether headings name a time and a quantity."""
+    return any(map(_names_time, headings)) and any(map(quantities_of, headings))
+
+
+def _names_time(heading: str) -> bool:
+    return is_time(heading) or split_heading(heading)[0] in TIME_PARTS["year"]
+
+
+def _separator(line: str) -> str | None:
+    return next((separator for separator in "\t;," if separator in line), None)
+
+
+def split_headings(line: str) -> list[str]:
+    """Return the parts of a line of headings, which may be a comment."""
+    return split_line(line.lstrip("# "), _separator(line))
+
+
+def _unit_and_sense(unit: str, standard_name: str) -> str:
+    """Return a unit, followed by "from" or "to" if the CF name of a direction says which."""
+    sense = re.search(r"_(from|to)_direction", standard_name)
+    return f"{unit.lower()} {sense[1]}" if sense else unit.lower()
 
 
 def split_line(line: str, separator: str | None) -> list[str]:
@@ -139,7 +176,7 @@ def _spreadsheet(path: Path) -> tuple:
 
 def _netcdf(path: Path) -> tuple:
     try:
-        with xr.open_dataset(path) as source:
+        with xr.open_dataset(path, decode_timedelta=False) as source:
             data = source.load().squeeze(drop=True)
     except Exception as error:  # the back ends raise errors of many kinds for damaged files
         raise FormatError(path, expected="a readable netCDF file", found=str(error)) from None
@@ -148,6 +185,9 @@ def _netcdf(path: Path) -> tuple:
         raise FormatError(
             path, expected="a variable of time", found=", ".join(map(str, data.variables))
         )
+    for name in [n for n in data.data_vars if "height" in data[n].dims]:
+        levels = {f"{name}_{z:g}m": data[name].sel(height=z, drop=True) for z in data.height.values}
+        data = data.drop_vars([name]).assign(levels)
     wide = [str(n) for n in data.data_vars if data[n].ndim > 1 and quantities_of(str(n))]
     if wide:
         dims = ", ".join(f"{d} ({s})" for d, s in data.sizes.items())
@@ -158,10 +198,12 @@ def _netcdf(path: Path) -> tuple:
             hint="Select one point first",
         )
     keep = [n for n in data.data_vars if data[n].dims == data[time].dims and n != time]
-    units = {str(n): str(data[n].attrs.get("units", "")).lower() for n in keep}
-    for n in keep:  # CF standard names end in from_direction or to_direction
-        sense = re.search(r"_(from|to)_direction$", str(data[n].attrs.get("standard_name", "")))
-        units[str(n)] += f" {sense[1]}" if sense else ""
+    units = {
+        str(n): _unit_and_sense(
+            *(str(data[n].attrs.get(k, "")) for k in ("units", "standard_name"))
+        )
+        for n in keep
+    }
     table = data[[*keep]].to_dataframe().reset_index().rename(columns=str)
     return table, units
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from fowtio.errors import FormatError, ModelError
+from fowtio.formats.metocean.columns import measurement_height
 from fowtio.formats.metocean.record import Metocean, read_metocean
 from fowtio.lifetime.contours.record_fit import RecordFit, site_of_record
 from fowtio.study.form import shipped_files
@@ -62,7 +63,9 @@ def open_site(
     ]
     if missing:
         raise ModelError(f"{path} is a metocean record; a site also needs {' and '.join(missing)}")
-    record = read_metocean(path)
+    record = read_metocean(path, wind_height=wind_height or options["hub_height"])
+    if measured_at := measurement_height(record.heading(WIND)):
+        options.setdefault("wind_height", measured_at)
     return site_of_record(record, wind=wind, method=method, **options)
 
 

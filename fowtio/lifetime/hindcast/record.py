@@ -13,7 +13,8 @@ import scipy
 
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.errors import FormatError
-from fowtio.formats.metocean.columns import measurement_height
+from fowtio.formats.format import span
+from fowtio.formats.metocean.columns import QUANTITIES, measurement_height
 from fowtio.formats.metocean.record import Metocean, read_metocean
 from fowtio.lifetime.contours.record_fit import describe_report
 from fowtio.lifetime.hindcast.plausibility import doubtful_values, storms_in_gaps
@@ -25,7 +26,7 @@ from model.aero.parked import Parked
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.environment.current import Current
-from model.environment.sea import SeaState, peak_period_of
+from model.environment.sea import PERIOD_RATIOS, SeaState, peak_period_of
 from model.metocean.contours import wind_factor
 
 CALM = 1.0  # m/s; slower wind has 1 % of the dynamic pressure at rated wind speed, and is left out
@@ -153,7 +154,8 @@ def read_hindcast(
     >>> record = fowtio.read_hindcast("hindcast.csv", hub_height=90.0)  # doctest: +SKIP
     """
     conditions = conditions or Conditions()
-    record = read_metocean(path, x_bearing=conditions.x_bearing)
+    wind_height = conditions.wind_height or hub_height
+    record = read_metocean(path, x_bearing=conditions.x_bearing, wind_height=wind_height)
     alerts = [_alert(f"{Path(path).name}: {note}.") for note in record.report.notes]
     alerts += [*_columns(record, conditions), *doubtful_values(record)]
     height, period, given = _seas(record, alerts)
@@ -167,7 +169,7 @@ def read_hindcast(
     )
     arrays = {
         "wind_speed": speed,
-        "wind_heading": _signed(wind_heading),
+        "wind_heading": np.where(speed < CALM, 0.0, _signed(wind_heading)),  # a calm may have none
         "height": height,
         "period": np.where(height == 0, 1.0, period),
         "heading": np.where(height == 0, 0.0, _signed(heading)),
@@ -242,12 +244,32 @@ def _seas(record: Metocean, alerts: list[Alert]) -> tuple[np.ndarray, np.ndarray
         text = "The total sea is used, because wind sea and swell do not both have Hs and Tp."
         alerts.append(_alert(text, "Give these four columns.", WARNING))
     height = record["significant_height"]
-    if "zero_crossing_period" in values and "peak_period" not in values:
-        period = peak_period_of(height, values["zero_crossing_period"])
-        alerts.append(_alert("Tp follows from Tz for a JONSWAP spectrum with the default gamma."))
-    else:
-        period = record["peak_period"]
+    period = _peak_periods(record, alerts)
     return height[:, None], period[:, None], [values.get("wave_heading")]
+
+
+def _peak_periods(record: Metocean, alerts: list[Alert]) -> np.ndarray:
+    """Return Tp (n,), which follows from another period in the rows that lack it."""
+    kinds = [kind for kind in PERIOD_RATIOS if kind in record.values]
+    if not kinds and "peak_period" not in record.values:
+        listed = ", ".join(
+            [*(column[1] for column in record.report.columns), *record.report.unused]
+        )
+        hint = "Name the column of the wave period Tp, Tz, Tm01 or Te"
+        raise FormatError(record.source, None, "a column of peak_period", listed, hint)
+    period = record.values.get("peak_period", np.full(len(record.time), np.nan))
+    for kind in kinds:
+        derived = peak_period_of(record["significant_height"], record[kind], kind=kind)
+        filled = np.isnan(period) & np.isfinite(derived)
+        period = np.where(filled, derived, period)
+        if filled.any():
+            factor = span((derived / record[kind])[filled].round(2), "")
+            text = (
+                f"In {filled.sum()} rows, Tp is {factor} times the {QUANTITIES[kind].what}"
+                f" {record.heading(kind)!r}, as in a JONSWAP spectrum with the default gamma."
+            )
+            alerts.append(_alert(text))
+    return period
 
 
 def _wind(
@@ -263,7 +285,7 @@ def _wind(
     else:
         speed = values["wind_speed"] * _to_hub(record, hub_height, conditions, alerts)
     if "turbulence_intensity" in values:
-        return speed, values["turbulence_intensity"]
+        return speed, np.where(speed < CALM, 0.0, values["turbulence_intensity"])
     if "wind_deviation" in values:  # the standard deviation does not change with height
         return speed, np.minimum(values["wind_deviation"] / np.maximum(speed, CALM), 1.0)
     if conditions.turbulence is None:
@@ -276,9 +298,9 @@ def _to_hub(
     record: Metocean, hub_height: float, conditions: Conditions, alerts: list[Alert]
 ) -> float:
     """Return the wind speed at the hub over that of the record."""
-    heading = next(name for quantity, name, *_ in record.report.columns if quantity == "wind_speed")
+    heading = record.heading("wind_speed")
     height = conditions.wind_height or measurement_height(heading)
-    if height is None and "hub" not in heading.lower():
+    if not height and "hub" not in heading.lower():
         text = f"The column {heading!r} names no height, and is taken as the wind at the hub."
         alerts.append(_alert(text, "Give its height with --wind-height.", WARNING))
     factor = 1 / wind_factor(height or hub_height, hub_height, conditions.shear)
@@ -321,8 +343,8 @@ def _time_steps(time: np.ndarray) -> np.ndarray:
 
 
 def _completeness(record: Metocean, steps: np.ndarray, complete: np.ndarray) -> Iterator[Alert]:
-    span = (record.time[-1] - record.time[0]) / np.timedelta64(1, "h") + steps[-1]
-    fraction, varies = steps[complete].sum() / span, steps.max() > 1.1 * steps.min()
+    duration = (record.time[-1] - record.time[0]) / np.timedelta64(1, "h") + steps[-1]
+    fraction, varies = steps[complete].sum() / duration, steps.max() > 1.1 * steps.min()
     if varies:
         yield _alert(
             f"The time step varies from {steps.min():.3g} to {steps.max():.3g} h. Each row counts"
