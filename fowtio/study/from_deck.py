@@ -15,7 +15,7 @@ from fowtio.atomic import write_file
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.openfast.edit import relative_path
-from fowtio.formats.openfast.linearisation import has_free_generator
+from fowtio.formats.openfast.linearisation import WIND_SPEED, has_free_generator
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.text import find_file, find_paths, read_lines
 from fowtio.study.case import STUDY_FILE, LinearisationEntry
@@ -30,10 +30,7 @@ TURBULENCE = "B"  # IEC class of load cases whose turbulence the deck does not g
 _RPM, _DEGREE = np.pi / 30, np.pi / 180
 _CUT_IN, _CUT_OUT = 4.0, 25.0  # m/s, of the wind speeds at which a rated one is looked for
 _SETTING = re.compile(r"^\s*(.+?)\s*!\s*(\w+)")  # a line of ROSCO's file: value ! Name - meaning
-_WIND = (
-    re.compile(r"Wind Speed:\s+(\S+) m/s"),
-    re.compile(r"horizontal hub-height wind speed\s+\(m/s\)\s+(\S+)\s+op"),
-)
+_WIND = (WIND_SPEED, re.compile(r"horizontal hub-height wind speed\s+\(m/s\)\s+(\S+)\s+op"))
 _CONTROLLER_KEPT = (
     "the linearisation files near the deck give only the wind speeds of the load cases; to use"
     " them in place of the deck's rotor and controller, add --files with their folder"

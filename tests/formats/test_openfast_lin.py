@@ -3,6 +3,7 @@ is refused.
 """
 
 import os
+import re
 from pathlib import Path
 
 import numpy as np
@@ -158,6 +159,14 @@ def test_other_dress(tmp_path, dress):
     other = read(tmp_path, text)
     for name in "ABCD":
         np.testing.assert_array_equal(getattr(other, name), getattr(plain, name))
+
+
+@pytest.mark.parametrize("text", ["**********", "NaN", "-Infinity"])
+def test_an_undefined_wind_speed_is_unknown(tmp_path, text):
+    """OpenFAST 3.5.0 wrote such headers above valid matrices (its issue 1622)."""
+    lin = read(tmp_path, re.sub(r"(Wind Speed: +)\S+", rf"\1{text}", SAMPLE))
+    assert lin.wind_speed is None
+    np.testing.assert_array_equal(lin.A, read(tmp_path, SAMPLE).A)
 
 
 def test_every_line_cut_off_is_noticed(tmp_path):

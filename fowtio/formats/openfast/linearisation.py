@@ -39,6 +39,8 @@ _JACOBIANS = {
     "dUdu": ("inputs", "inputs"),
     "dUdy": ("inputs", "outputs"),
 }
+# OpenFAST 3.5.0 left this value undefined, so that it may be a row of asterisks or NaN.
+WIND_SPEED = re.compile(r"Wind Speed:\s*(-?[\d.]+)")
 _SIZE = re.compile(r"^\s*(\w+)\s*:\s*(\d+)\s*x\s*(\d+)\s*$")
 _DOF_INDEX = re.compile(r"internal DOF index = (DOF_\w+(?:\((\d+),\s*(\d+)\))?)\)")
 _DOF_NAMES = {
@@ -107,7 +109,7 @@ def read_linearisation(path: str | Path) -> Linearisation:
     inputs = _signals(path, lines, "Order of inputs:", counts["inputs"])
     outputs = _signals(path, lines, "Order of outputs:", counts["outputs"])
     matrices = _checked(path, lines, _matrices(path, lines), counts)
-    has_wind = any(line.strip().startswith("Wind Speed:") for line in lines[:60])
+    has_wind = any(map(WIND_SPEED.search, lines[:60]))
     return Linearisation(
         **{name: matrices.pop(name) for name in _SHAPES},
         state_names=states[0],
