@@ -22,6 +22,9 @@ REFERENCE_SPEED = {"I": 50.0, "II": 42.5, "III": 37.5}
 # longitudinal, the lateral and the vertical component: IEC 61400-1 ed. 3, table B.1 (Kaimal)
 _COMPONENTS = np.array([[1.0, 8.1], [0.8, 2.7], [0.5, 0.66]])
 COMPONENT_RATIOS = _COMPONENTS[:, 0]
+# In nearly calm air the standard deviation exceeds the mean speed. It stays below this value, also
+# in the extreme turbulence of class A+.
+_CALM_SIGMA = 3.5  # m/s
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -127,7 +130,8 @@ def _check_turbulence(wind: WindState) -> None:
         raise ValueError(
             "give either turbulence_intensity or turbulence_class (or spectrum='none')"
         )
-    if wind.turbulence_intensity is not None and not 0 <= wind.turbulence_intensity < 1:
+    largest = max(1.0, _CALM_SIGMA / wind.mean_speed)
+    if wind.turbulence_intensity is not None and not 0 <= wind.turbulence_intensity < largest:
         raise ValueError(
             f"turbulence_intensity is {wind.turbulence_intensity}; it is a fraction, as 0.14 for "
             "14 %"

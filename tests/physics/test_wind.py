@@ -137,6 +137,13 @@ def test_steady_wind_has_no_spectrum():
     assert standard_deviation(calm) == 0
 
 
+@pytest.mark.parametrize(("speed", "sigma"), [(0.8, 0.14 * 6.2), (0.05, 2.87)])
+def test_the_turbulence_of_a_calm_hour_exceeds_its_mean(speed, sigma):
+    """IEC 61400-1 ed. 3: equation 11 for class B, and equation 19 for class I A+."""
+    state = wind(mean_speed=speed, turbulence_intensity=sigma / speed)
+    assert standard_deviation(state) == pytest.approx(sigma)
+
+
 def test_coherence_is_the_standards():
     state, f, r = wind(), 0.08, 30.0
     expected = np.exp(-12 * np.sqrt((f * r / 12.0) ** 2 + (0.12 * r / (8.1 * 42.0)) ** 2))
