@@ -313,7 +313,7 @@ class Model:
             )
         if self.air_density < 0:
             yield f"air_density is {self.air_density:g} kg/m³; it must not be negative"
-        if not self.dofs or len(set(self.dofs)) < len(self.dofs):
+        if len(set(self.dofs)) < len(self.dofs):
             yield f"dofs is {self.dofs}; name each degree of freedom once"
         if self.equivalent_structure and self.options.extras.tower_sections:
             yield f"TowerSections needs the tower's mass distribution; {NAME_ELASTODYN}"

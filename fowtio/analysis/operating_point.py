@@ -532,7 +532,8 @@ def _system(model: Model, operation: Operation, point: TurbinePoint) -> System:
             )
         )
     dofs = _free_dofs(model, operation, turbine, dampers)
-    if constrained := constrained_dofs(dofs, model.reference_point, model.locked_offset):
+    structural = [dof for dof in dofs if dof not in ROTOR_SIGNALS]
+    if constrained := constrained_dofs(structural, model.reference_point, model.locked_offset):
         mass = np.sum([widen(part, PLATFORM_DOFS).mass for part in parts], axis=0)
         parts.append(
             constraint_contribution(constrained, model.reference_point, model.locked_offset, mass)

@@ -43,14 +43,14 @@ def platform_errors(platform: RigidBody) -> Iterator[Alert]:
 def turbine_errors(structure: TurbineStructure) -> Iterator[Alert]:
     """Yield negative masses, inertias, stiffnesses and damping ratios."""
     tower, nacelle, rotor = structure.tower, structure.nacelle, structure.rotor
-    for name, minimum, total, unit in (
-        ("nacelle", nacelle.mass, nacelle.mass + rotor.hub_mass, "kg"),
-        ("hub", rotor.hub_mass, nacelle.mass + rotor.hub_mass, "kg"),
-        ("blades", rotor.node_mass.min(initial=0), rotor.node_mass.sum(), "kg"),
-        ("tower", 0.0, tower.mass_density.min(), "kg/m"),
-    ):
-        if minimum < 0 or total <= 0:
-            yield _error("mass", f"The mass of the {name} is {min(minimum, total):g} {unit}.")
+    # As in ElastoDyn, nacelle and hub may have no mass, but blades and tower need some.
+    for name, mass in (("nacelle", nacelle.mass), ("hub", rotor.hub_mass)):
+        if mass < 0:
+            yield _error("mass", f"The mass of the {name} is {mass:g} kg.")
+    if (mass := rotor.node_mass.min(initial=0)) < 0 or rotor.node_mass.sum() == 0:
+        yield _error("mass", f"The mass of the blades is {mass:g} kg.")
+    if (density := tower.mass_density.min()) <= 0:
+        yield _error("mass", f"The mass of the tower is {density:g} kg/m.")
     for name, inertia in (("nacelle", np.diag(nacelle.inertia).min()), ("hub", rotor.hub_inertia)):
         if inertia < 0:
             yield _error("inertia", f"The {name} has a moment of inertia of {inertia:.4g} kg m².")

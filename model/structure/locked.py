@@ -20,6 +20,8 @@ def constrained_dofs(free: Sequence[str], point: NDArray, offset: NDArray) -> tu
 
     The motions other than `free` are held at the values `offset` (6,) at a `point` (3,).
     """
+    if not free:  # a floater that is held altogether still needs equations for its loads
+        return PLATFORM_DOFS
     locked = ~np.isin(PLATFORM_DOFS, free)
     moves = Frame(tuple(point)).motion(PLATFORM_DOFS)[:, ~locked | (offset != 0)].any(axis=1)
     return tuple(PLATFORM_DOFS[k] for k in np.flatnonzero(locked & moves))

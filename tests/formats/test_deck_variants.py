@@ -22,10 +22,11 @@ from fowtio.errors import FormatError
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.openfast.input import read_input
 from fowtio.validation.openfast.version5 import is_version_5, write_version_5
+from model.aero.parked import Parked
 from model.conventions import rigid_mass, weight_stiffness
 from model.dynamics.settings import Settings
 from model.environment.airy import wavenumber
-from model.environment.sea import wave_spectrum
+from model.environment.sea import SeaState, wave_spectrum
 from model.mooring.system import mooring_state
 from model.structure.blade import BLADE_DOFS
 from model.structure.tower import tower_modes
@@ -410,3 +411,39 @@ def test_feamooring_lines_are_catenaries(fst):
     force = [mooring_state(system, np.zeros(6)).force[2] for system in (deck.mooring, want)]
     assert force[0] == pytest.approx(force[1], rel=1e-3)  # friction acts on the seabed alone
     assert "CompMooring" in [item.name for item in deck.not_modelled]
+
+
+# --- dummy parts ----------------------------------------------------------------------------------
+
+
+def test_nacelle_and_hub_may_have_no_mass(fst):
+    """Users put the mass of the whole turbine into the platform (OpenFAST, issue 2704)."""
+    whole = fowtio.build(fowtio.load(fst))
+    for name in ("HubMass", "HubIner", "GenIner", "NacMass", "NacYIner"):
+        samples.set_value(fst.parent / "ElastoDyn.dat", name, "0")
+    moved = 240000 + 56780  # kg, nacelle and hub of the NREL 5 MW turbine
+    samples.set_value(fst.parent / "ElastoDyn.dat", "PtfmMass", str(whole.platform.mass + moved))
+    lumped = fowtio.build(fowtio.load(fst))
+    still = fowtio.LoadCase(name="still", wind_speed=0, turbulence=None, sea=SeaState(kind="still"))
+    heave = [fowtio.analyse(model, [still])[0].point.mean.offset[2] for model in (whole, lumped)]
+    assert heave[1] == pytest.approx(heave[0], abs=1e-3)  # [m]; the floater heels a little less
+
+
+def test_a_floater_without_degrees_of_freedom_is_held(fst):
+    for name in ("TwFADOF1", *(f"Ptfm{m}DOF" for m in ("Sg", "Sw", "Hv", "R", "P", "Y"))):
+        samples.set_value(fst.parent / "ElastoDyn.dat", name, "False")
+    model = fowtio.build(fowtio.load(fst))
+    assert model.dofs == ()
+    statistics = fowtio.analyse(model)[0].statistics
+    assert statistics.select(["PtfmSurge", "PtfmPitch"]).std == pytest.approx(0, abs=1e-12)
+    at_origin = mooring_state(model.mooring, np.zeros(6)).fairlead_tension
+    # The springs that hold the floater yield by less than a micrometre.
+    assert statistics.select(["T[1]", "T[2]", "T[3]"]).mean == pytest.approx(at_origin, rel=1e-6)
+    idling = fowtio.LoadCase(
+        name="idling",
+        wind_speed=0.8,
+        turbulence="B",
+        sea=SeaState(kind="still"),
+        parked=Parked(idling=True),
+    )
+    assert fowtio.analyse(model, [idling])[0].statistics.select(["PtfmSurge"]).std == 0
