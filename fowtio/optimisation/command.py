@@ -87,8 +87,4 @@ def _export_optima(result: OptimisationResult, folder: Path, fmu: bool) -> dict[
 
 def _export_fmu(study: Path) -> None:
     log.info(f"building the FMU of {study.stem}")
-    target = inside(study.parent, f"{study.stem}.fmu")
-    model = build(load(study))
-    if model.closed_loop:
-        model = replace(model, controller=None, turbines=model.turbines[:-1])
-    export_fmu(model, target)
+    export_fmu(build(load(study)), inside(study.parent, f"{study.stem}.fmu"))

@@ -10,6 +10,7 @@ import pytest
 import fowtio
 from fowtio.errors import CaseError
 from fowtio.optimisation.archive import Archive
+from fowtio.optimisation.command import _export_fmu
 from fowtio.optimisation.design_model import DesignModel
 from fowtio.optimisation.evaluate import evaluate
 from fowtio.optimisation.report import optimisation_document
@@ -100,6 +101,14 @@ def test_an_exported_design_is_that_of_the_search(model, reference, tmp_path):
     assert hull_dimensions(tmp_path / "best" / "hull.toml")["draft"] == (24.5, "m")
     mass = fowtio.read_deck(case.deck).elastodyn.structure.platform.mass
     assert mass == pytest.approx(reference.floater.body.mass, rel=1e-9)
+
+
+@pytest.mark.slow
+def test_an_optimum_with_a_controller_becomes_an_fmu(model, reference, tmp_path):
+    """Its study has no linearisations, so that the FMU needs the controller."""
+    design = np.array(list(reference.dimensions.values()))
+    _export_fmu(model.export("best", design, tmp_path / "best"))
+    assert (tmp_path / "best" / "best.fmu").is_file()
 
 
 @pytest.mark.slow
