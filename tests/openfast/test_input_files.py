@@ -154,6 +154,15 @@ def test_a_rotor_at_rest_is_turned_feathered_and_locked_or_free(tmp_path):
         assert read_input(folder / "wind.inp").text("SCMod2") == "IEC"
 
 
+def test_a_rotor_that_idles_backwards_starts_from_rest(tmp_path):
+    """ElastoDyn refuses a negative RotSpeed. In this storm the rotor has -0.21 rpm."""
+    study = load(Path(__file__).parents[2] / "validation/scorecard/barge_5mw/study.fowt")
+    plan = Plan(states=("storm",), duration=600.0, transient=0.0)
+    run = write_runs(replace(study, references=()), tmp_path, plan)[1][0]
+    deck = read_input(tmp_path / run.name / "ED.dat")
+    assert (deck.number("RotSpeed"), deck.flag("GenDOF")) == (0, True)
+
+
 def test_records_are_kept_only_for_the_same_input(written, tmp_path):
     folder, case, _ = written
     (record := folder / "storm_s1.outb").write_bytes(b"an hour")

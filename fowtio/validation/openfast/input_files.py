@@ -288,12 +288,13 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
     }
     values |= {
         "GenDOF": str(controlled or (parked is not None and parked.idling)),
-        "RotSpeed": f"{point.turbine.rotor_speed * 30 / np.pi:.2f}",
+        # OpenFAST refuses a negative start, but lets an idling rotor turn backwards from rest.
+        "RotSpeed": f"{max(0.0, point.turbine.rotor_speed) * 30 / np.pi:.2f}",
     }
     if parked is not None:
         values["AzimB1Up"] = "0"
-        values["Azimuth"] = f"{np.degrees(parked.azimuth or 0.0) % 360:.2f}"
-    values |= {f"BlPitch({k})": f"{np.degrees(pitch):.2f}" for k in (1, 2, 3)}
+        values["Azimuth"] = f"{_degrees(parked.azimuth or 0.0) % 360:.2f}"
+    values |= {f"BlPitch({k})": f"{_degrees(pitch):.2f}" for k in (1, 2, 3)}
     values |= {"NacYaw": _yaw(run.case), "TTDspFA": "0", "TTDspSS": "0"}
     for name in MOTIONS:
         value = mean.get(name, 0.0)
