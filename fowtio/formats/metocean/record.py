@@ -166,7 +166,7 @@ class Metocean:
             )
         return self.values[quantity]
 
-    def heading(self, quantity: str) -> str:
+    def column_name(self, quantity: str) -> str:
         """Return the heading of the column of a quantity, empty without one."""
         return next((column[1] for column in self.report.columns if column[0] == quantity), "")
 
@@ -260,15 +260,14 @@ def read_metocean(
         unit, factor = _unit(path, quantity, heading, stated)
         raw = _numbers(column, quantity, count)
         believable = _believable(raw, factor, quantity, sentinels, count)
-        if np.isnan(believable).all():  # a buoy has the columns of sensors that it lacks
-            count.notes.append(f"{heading}: left out, because it has no valid value")
+        # A buoy has the columns of sensors that it lacks.
+        if np.all(count.missing[quantity] | count.sentinel[quantity]):
+            count.notes.append(f"{heading}: left out, because all its values are missing")
             continue
         values[quantity] = believable
         used.append((quantity, heading, unit, factor))
     if not values:
-        raise FormatError(
-            path, expected="valid values", found=f"none in {', '.join(names.values())}"
-        )
+        raise FormatError(path, expected="values", found=f"none in {', '.join(names.values())}")
     for quantity in HEADINGS:
         if quantity in values:
             sense = direction or direction_sense(names[quantity])
@@ -362,11 +361,8 @@ def _preferred(quantity: str, headings: list[str], wind_height: float) -> list[s
         target = 0.0 if quantity.startswith("current") else wind_height
         nearest = min(levels.values(), key=lambda z: abs(z - target))
         return [heading for heading, z in levels.items() if z == nearest]
-    return [
-        heading
-        for heading in headings
-        if not (quantity in HEADINGS and _PEAK_DIRECTION.search(heading))
-    ] or headings
+    means = [heading for heading in headings if not _PEAK_DIRECTION.search(heading)]
+    return means if means and quantity in HEADINGS else headings
 
 
 def _unit(path: Path, quantity: str, heading: str, given: str) -> tuple[str, float]:
@@ -429,6 +425,16 @@ def _believable(
 # --- order ----------------------------------------------------------------------------------------
 
 
+def _sampling_step(seconds: pd.Index) -> float:
+    """Return the interval [s] between three quarters of the ascending times, or else zero."""
+    if len(seconds) < 2:
+        return 0.0
+    intervals = np.diff(seconds)
+    step = float(np.median(intervals))
+    regular = np.isclose(intervals, step, rtol=0.1).mean() >= 0.75
+    return step if regular and step <= _LONGEST_STEP else 0.0
+
+
 def _at_common_step(time: np.ndarray, values: dict, notes: list[str]) -> tuple[np.ndarray, dict]:
     """Return which rows are kept if wind and waves are sampled at different rates, and the values.
 
@@ -437,9 +443,7 @@ def _at_common_step(time: np.ndarray, values: dict, notes: list[str]) -> tuple[n
     """
     seconds = (time - np.datetime64("1970")) / np.timedelta64(1, "s")
     valid = {q: pd.Series(v, seconds).dropna().groupby(level=0).first() for q, v in values.items()}
-    intervals = {q: valid[q].index.to_series().diff() for q in _SAMPLED if q in valid}
-    steps = {q: series.quantile(0.5, interpolation="lower") for q, series in intervals.items()}
-    steps = {q: step for q, step in steps.items() if step <= _LONGEST_STEP}
+    steps = {q: step for q in _SAMPLED if q in valid and (step := _sampling_step(valid[q].index))}
     everything = np.full(len(time), True)
     if not steps:
         return everything, values

@@ -64,7 +64,7 @@ def open_site(
     if missing:
         raise ModelError(f"{path} is a metocean record; a site also needs {' and '.join(missing)}")
     record = read_metocean(path, wind_height=wind_height or options["hub_height"])
-    if measured_at := measurement_height(record.heading(WIND)):
+    if measured_at := measurement_height(record.column_name(WIND)):
         options.setdefault("wind_height", measured_at)
     return site_of_record(record, wind=wind, method=method, **options)
 

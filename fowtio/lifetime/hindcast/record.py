@@ -266,7 +266,7 @@ def _peak_periods(record: Metocean, alerts: list[Alert]) -> np.ndarray:
             factor = span((derived / record[kind])[filled].round(2), "")
             text = (
                 f"In {filled.sum()} rows, Tp is {factor} times the {QUANTITIES[kind].what}"
-                f" {record.heading(kind)!r}, as in a JONSWAP spectrum with the default gamma."
+                f" {record.column_name(kind)!r}, as in a JONSWAP spectrum with the default gamma."
             )
             alerts.append(_alert(text))
     return period
@@ -298,7 +298,7 @@ def _to_hub(
     record: Metocean, hub_height: float, conditions: Conditions, alerts: list[Alert]
 ) -> float:
     """Return the wind speed at the hub over that of the record."""
-    heading = record.heading("wind_speed")
+    heading = record.column_name("wind_speed")
     height = conditions.wind_height or measurement_height(heading)
     if not height and "hub" not in heading.lower():
         text = f"The column {heading!r} names no height, and is taken as the wind at the hub."
