@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 from scipy.stats import kurtosis
 
-from fowtio.alerts import FAIL, concerning, has_errors
+from fowtio.alerts import concerning, has_errors
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, as_assembly
 from fowtio.analysis.model import Model
@@ -20,7 +20,7 @@ from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.turbsim import read_turbsim
-from fowtio.formats.series.channels import NOTE, WAVE, Finding
+from fowtio.formats.series.channels import WAVE, Finding
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
@@ -50,7 +50,6 @@ from fowtio.validation.replay.responses import (
     respond_with_quadratic_drag,
 )
 from fowtio.validation.replay.transfer import EXCITED, TransferModel, slowest_period, transfer_model
-from fowtio.validation.replay.unmodelled import unmodelled_terms, verified_terms
 from fowtio.validation.results import (
     HISTOGRAM_EDGES,
     MEAN,
@@ -193,14 +192,7 @@ def _compare_spectra(
     replay = _replay(model, reference, stationary, spectra, quadratic_drag)
     found = _compare(model, reference, records, stationary, spectra, replay)
     small = {(c.channel, c.quantity) for c in found.checks if c.negligible}
-    found = replace(found, findings=found.findings + check_records(model, records, small))
-    if replay.each or any(finding.severity != NOTE for finding in found.findings):
-        return found
-    failed = {c.channel for c in found.checks if c.verdict == FAIL and c.quantity != "mean"}
-    fitted = unmodelled_terms(model, records, spectra, replay.waves, replay.wind, failed)
-    return replace(
-        found, unmodelled=verified_terms(model, spectra, fitted, found.checks, records.datum)
-    )
+    return replace(found, findings=found.findings + check_records(model, records, small))
 
 
 def _replay(
@@ -324,7 +316,6 @@ def _compare(
         predicted_spectrum=model.through_window(model.predicted_spectrum),
         histograms=_histograms(records),
         histories=histories,
-        unmodelled=(),
         band=_band(model),
         narrowest=float(min(widths, default=NAN)),
         wave_error=_input_error(model, records, records.waves, model.waves.sum(axis=0)),

@@ -108,7 +108,6 @@ def _validation_first(study: StudyValidation) -> list[Validation]:
 def _summary(study: StudyValidation, cases: Sequence[Case]) -> Iterator[Block]:
     for comparison in _validation_first(study):
         yield from comparison.tables
-        yield tables.unmodelled(comparison)
     if names := ", ".join(dict.fromkeys(n for c in study.comparisons for n in c.unmatched)):
         yield (
             f"Channels of the files that are not compared: {shorten(names, 300)}. Table NChan can"
@@ -188,7 +187,6 @@ def _case_section(study: StudyValidation, comparison: Validation) -> Section:
         Rows("Reference data", [conditions, *tables.provenance(comparison)]),
         *comparison.tables,
         Figures(group=f"validation {comparison.title}"),
-        tables.unmodelled(comparison),
     ]
     title = f"{comparison.reference.use.capitalize()} case {comparison.title}: {comparison.verdict}"
     return Section(title, content, fold=tables.details(comparison))
@@ -201,7 +199,7 @@ def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path
         ("Reference data", [tables.findings(cases)]),
     ]
     for c in _validation_first(study):
-        sheets.append((c.title, [*c.tables, tables.unmodelled(c), *tables.details(c)]))
+        sheets.append((c.title, [*c.tables, *tables.details(c)]))
         if isinstance(c, SpectralValidation):
             sheets.append((f"{c.title} numbers", tables.spectra_numbers(c)))
     return [
@@ -274,5 +272,4 @@ def _reference(comparison: Validation) -> dict:
         "hub_wind_std_error": spectral and spectral.wind_error,
         "rotor_wind_std_error": spectral and spectral.rotor_wind_error,
         "rotor_wind_found_from": spectral and spectral.replay.rotor_wind_source,
-        "lacking": {t.dof: t for t in spectral.unmodelled} if spectral else {},
     }

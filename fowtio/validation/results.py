@@ -16,7 +16,6 @@ from fowtio.report.table import Table
 from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.criteria import PREDICTION, REPLAY, Check, worst
 from fowtio.validation.replay.responses import Replay
-from fowtio.validation.replay.unmodelled import UnmodelledTerms
 from model.describe import brief_repr, internal, quantity, reported
 from model.timeseries.estimation import Estimate
 
@@ -344,8 +343,6 @@ class SpectralValidation(Validation):
         Those of the model, on the same frequencies.
     histograms : (b, c) array
         Densities of the reference over HISTOGRAM_EDGES.
-    unmodelled : tuple of UnmodelledTerms
-        Damping and stiffness that were shown to improve the prediction.
     band : (float, float)
         Range of the RAO or spectrum errors [Hz].
     narrowest : float
@@ -360,7 +357,6 @@ class SpectralValidation(Validation):
     replay: Replay
     histograms: np.ndarray
     histories: Histories
-    unmodelled: tuple[UnmodelledTerms, ...]
     band: tuple[float, float]
     narrowest: float
     wave_error: float

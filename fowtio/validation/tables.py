@@ -13,7 +13,7 @@ import numpy as np
 
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS
 from fowtio.formats.series.record import file_name
-from fowtio.report.quantities import channel_label, display_unit, dof_label
+from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.table import Table, columns, table_of
 from fowtio.report.workbook import Numbers
 from fowtio.validation.criteria import PREDICTION, REPLAY, largest, worst
@@ -233,32 +233,6 @@ def _bands(comparison: SpectralValidation) -> Table:
     )
     heading = f"Load case {comparison.title}: errors by band"
     return table_of("bands", heading, _varying(comparison), cells, note)
-
-
-def unmodelled(comparison: Validation) -> Table | None:
-    """Return the damping and stiffness that reduce the error, None without any."""
-    if not isinstance(comparison, SpectralValidation) or not comparison.unmodelled:
-        return None
-    cells = {
-        "Motion": lambda t: dof_label(t.dof),
-        "Damping ratio [%]": _percent("damping_ratio"),
-        "Damping to add [% of critical:.2f]": lambda t: 100 * t.damping / t.critical_damping,
-        "Stiffness to add [%]": lambda t: 100 * t.stiffness / t.restoring,
-        "σ error before [%:.1f]": _percent("std_error_before"),
-        "σ error after [%:.1f]": _percent("std_error_after"),
-        "Spectrum error before [%:.1f]": _percent("error_before"),
-        "Spectrum error after [%:.1f]": _percent("error_after"),
-        "Δ AddBLin, SI [:.3e]": lambda t: t.damping,
-        "Δ AddCLin, SI [:.3e]": lambda t: t.stiffness,
-    }
-    note = (
-        "The errors after are those of a new prediction with these diagonal terms added about the"
-        " origin. The terms are fitted to this reference and may compensate for missing excitation."
-        " To apply them, add them to the present matrices and mark the reference as a calibration"
-        " case. The command fowtio calibrate fits damping with confidence intervals."
-    )
-    heading = f"Load case {comparison.title}: damping and stiffness that reduce the error"
-    return table_of("unmodelled", heading, comparison.unmodelled, cells, note)
 
 
 def decay_table(decays: Sequence[DecayComparison]) -> Table | None:

@@ -12,7 +12,6 @@ from fowtio.formats.series.channels import ChannelName, find_channel
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.replay import transfer
-from model.dynamics.force import ConstantMatrices
 from model.environment.airy import wavenumber
 from model.timeseries.reconstruct import driven_by
 
@@ -133,27 +132,6 @@ def test_a_perfect_reference_passes(oc4, good):
     found = compare(oc4, good, tolerances=rows)
     assert {c.verdict for c in found.channels} == {"pass"}
     assert found.passed
-
-
-def test_a_perfect_model_gets_no_advice(perfect):
-    assert perfect.unmodelled == ()
-
-
-def test_advice_removes_damping_that_was_added(oc4, good):
-    """Drag changes with the motion, which the fit neglects, so it finds 50 to 100 % of it."""
-    added = ConstantMatrices("damper", ["pitch"], damping=[[5e8]])
-    model = replace(oc4.model, forces=(added,))
-    found = compare(fowtio.analyse(model, oc4.cases[:1]), good)
-    assert -5e8 < next(t for t in found.unmodelled if t.dof == "pitch").damping < -2.5e8
-    advised = [
-        ConstantMatrices(t.dof, [t.dof], damping=[[t.damping]], stiffness=[[t.stiffness]])
-        for t in found.unmodelled
-    ]
-    after = fowtio.analyse(replace(model, forces=(added, *advised)), oc4.cases[:1])[0].statistics
-    pitch = next(c for c in found.channels if c.name == "PtfmPitch")
-    error = after.std[after.index("PtfmPitch")] / pitch.std_reference - 1
-    assert error == pytest.approx(found.unmodelled[-1].std_error_after)
-    assert abs(error) < abs(pitch.prediction.std_error)
 
 
 def test_too_little_response_is_seen(oc4, side):

@@ -217,7 +217,6 @@ def test_command_for_the_rigid_tower(cli, oc4_folder, tmp_path):
         "coherence_mean",
     } <= set(document["channels"]["PtfmSurge"])
     assert "TTDspFA" not in document["channels"]
-    assert not document["references"][0]["lacking"]
     assert (tmp_path / "out" / "validation.html").is_file()
 
 

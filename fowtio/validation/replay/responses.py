@@ -91,8 +91,6 @@ class Replay:
     responses : dict of str to RecordsResponse
         "same_waves" of the linear model, "quadratic_drag", and "memory" with HydroDyn's radiation
         memory too.
-    waves, wind : (m, k) and (k,) arrays
-        Input spectra per Hz; the wind is None without any.
     rotor_wind : list of (t,) arrays, or None
         Rotor-effective wind speed in each record [m/s].
     rotor_wind_source : str
@@ -111,8 +109,6 @@ class Replay:
     rao: ModelRaos | None = None
     series: list[np.ndarray] | None
     responses: dict[str, RecordsResponse] = field(default_factory=dict)
-    waves: np.ndarray
-    wind: np.ndarray | None = None
     rotor_wind: list[np.ndarray] | None = None
     rotor_wind_source: str = ""
 
@@ -155,7 +151,6 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
                 rao=np.hypot(linear.energy_rao, _incoherent_rao(model)),
             )
         },
-        waves=model.waves,
     )
 
 
@@ -202,8 +197,6 @@ def replay_spectra(model: TransferModel, records: Records, reference: Estimate) 
         std_hub_wind=std_hub_wind,
         series=series,
         responses=responses,
-        waves=waves,
-        wind=wind,
         rotor_wind=rotor_wind,
         rotor_wind_source="" if rotor_wind is None else "thrust",
     )
@@ -243,8 +236,6 @@ def replay_closed_loop(
         spectrum=spectrum([list(one.series) for one in found]),
         wave_spectrum=spectrum([[one.by_waves] for one in found]),
         series=[one.series[0] for one in found],
-        waves=model.waves,
-        wind=model.wind,
         rotor_wind=wind.series,
         rotor_wind_source=wind.source,
     )
