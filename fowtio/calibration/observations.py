@@ -97,7 +97,7 @@ class RecordObservation:
             small |= negligible(std, std, self.initial.model.structure.hub_height, SECONDARY)
         names = (n for n in PLATFORM if n in self.records.names and (n, "std") not in small)
         allowed = {name: self.reference.tolerance_of(name) for name in names}
-        return [n for n, t in allowed.items() if {t.std, t.same_waves, t.rao} != {None}]
+        return [n for n, t in allowed.items() if {t.std, t.same_waves, t.allowed("rao")} != {None}]
 
     @cached_property
     def _reported(self) -> list[str]:

@@ -74,9 +74,9 @@ def validate(
 ) -> Document:
     """Validate a study against simulations or measurements.
 
-    The study names time series, spectra, RAOs or decay tests. Mean, standard deviation and DEL are
-    evaluated for the prediction of fowtio run, and then for a replay of the recorded waves and
-    wind. The verdict is pass, fail (exit status 3) or inconclusive.
+    The study names time series, spectra, RAOs or decay tests. The RAOs are evaluated first. Mean,
+    standard deviation and DEL follow for the prediction of fowtio run, and then for a replay of the
+    recorded waves and wind. The verdict is pass, fail (exit status 3) or inconclusive.
     """
     from fowtio.report.folder import write_document
     from fowtio.study.case import load

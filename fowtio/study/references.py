@@ -42,13 +42,12 @@ class Tolerance:
         "DEL", _OR_NONE, "allowed error of the DEL; -: not evaluated; no column: Std + 5", np.nan
     )
     rao: float | None = entry(
-        "RAO", _PERCENT, "allowed RAO error; -: Std for RAO tables, otherwise not evaluated", None
+        "RAO", _OR_NONE, "allowed RAO error; -: not evaluated; no column: Std", np.nan
     )
     same_waves: float | None = entry(
         "SameWaves",
         _PERCENT,
-        "allowed error of σ in the replay with quadratic drag, which short records can pass; -: not"
-        " evaluated",
+        "allowed error of σ in the replay with quadratic drag; -: not evaluated",
         None,
     )
 
@@ -91,7 +90,7 @@ class Reference(Recording):
     tolerance: float = entry(
         "Tolerance",
         number("%", minimum=0),
-        "allowed error of mean and σ, plus 5 for the DEL, unless NTol gives others",
+        "allowed error of RAO, mean and σ, plus 5 for the DEL, unless NTol gives others",
         0.1,
     )
     use: str = entry("Use", _USE, _USE_HELP, VALIDATION)

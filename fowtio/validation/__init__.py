@@ -6,7 +6,7 @@ load case with its `reference` twice:
 1. The prediction is the result of `analyse`, as `fowtio run` reports it.
 2. The `replay` drives the model with the recorded waves and wind.
 
-`evaluation` turns the errors into the checks of `criteria`, from which every verdict follows.
-`tabulated` compares tables of spectra or RAOs, `decay` free decays, and `choices` the options of a
-study.
+The RAOs of the replay are judged first. `evaluation` turns the errors into the checks of
+`criteria`, from which every verdict follows. `tabulated` compares tables of spectra or RAOs,
+`decay` free decays, and `choices` the options of a study.
 """

@@ -1,4 +1,4 @@
-"""One load case against its reference: the prediction, and then the replay."""
+"""One load case against its reference: the RAOs, the prediction and the replay."""
 
 from __future__ import annotations
 
@@ -8,9 +8,10 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
+from scipy.special import stdtrit
 from scipy.stats import kurtosis
 
-from fowtio.alerts import concerning, has_errors
+from fowtio.alerts import PASS, concerning, has_errors
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, as_assembly
 from fowtio.analysis.model import Model
@@ -20,7 +21,7 @@ from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.turbsim import read_turbsim
-from fowtio.formats.series.channels import WAVE, Finding
+from fowtio.formats.series.channels import ERROR, WAVE, Finding
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
@@ -30,9 +31,8 @@ from fowtio.validation.criteria import mean_error
 from fowtio.validation.evaluation import (
     channel_errors,
     negligible_quantities,
-    of_invalid_result,
-    of_short_records,
     sampling_figures,
+    unable_to_pass,
     with_checks,
 )
 from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
@@ -40,7 +40,7 @@ from fowtio.validation.reference.records import LIMIT, Records, reference_record
 from fowtio.validation.reference.rotor_wind import recorded_rotor_wind
 from fowtio.validation.reference.wind_field import SAME, start_in_field
 from fowtio.validation.replay.closed_loop import TRANSIENT, respond_in_operation, surge_period
-from fowtio.validation.replay.record_checks import check_constant, check_length, check_records
+from fowtio.validation.replay.record_checks import DOUBT, check_constant, check_records
 from fowtio.validation.replay.responses import (
     THRUST_TOP,
     Replay,
@@ -70,6 +70,7 @@ from model.timeseries.errors import (
     BANDS,
     WHOLE_BAND,
     amplitude_error,
+    amplitude_scatter,
     log_error,
     peak,
     seen_by_record,
@@ -79,6 +80,7 @@ from model.timeseries.reconstruct import correlation, with_phases_of
 
 MAX_FREQUENCY = 0.45  # Hz, of reconstructed time histories
 STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
+SHORTEST_SEGMENT = 50.0  # s, five wave periods
 MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 
@@ -90,7 +92,7 @@ def validate(
     quadratic_drag: bool = True,
     series: SeriesSource | Sequence[SeriesSource] | None = None,
 ) -> Validation:
-    """Compare the prediction of a load case, and then its replay, with reference time series.
+    """Compare the RAOs, the prediction and the replay of a load case with a reference.
 
     Parameters
     ----------
@@ -136,8 +138,24 @@ def validate(
         )
     alerts = concerning(loads_alerts(assembly.model, [prediction]), [reference.state])
     if has_errors(alerts):
-        found = replace(found, channels=tuple(map(of_invalid_result, found.channels)))
+        reason = "the prediction has an error alert"
+        found = replace(found, channels=tuple(unable_to_pass(c, reason) for c in found.channels))
+    found = _reconciled(found)
     return replace(found, alerts=alerts, tables=channel_tables(found))
+
+
+def _reconciled(comparison: Validation) -> Validation:
+    """Return a comparison in which no channel both passes and is doubted by a finding."""
+    faulty = {f.subject for f in comparison.findings if f.severity == ERROR}
+    channels = tuple(
+        unable_to_pass(c, "the reference data of the channel have an error")
+        if c.name in faulty
+        else c
+        for c in comparison.channels
+    )
+    passing = {c.name for c in channels if c.verdict == PASS}
+    findings = (f for f in comparison.findings if f.severity != DOUBT or f.subject not in passing)
+    return replace(comparison, channels=channels, findings=tuple(findings))
 
 
 def _compare_records(
@@ -147,26 +165,32 @@ def _compare_records(
     unknown = _lacks_waves(prediction, records)
     if not unknown and not is_excited(prediction, records):
         return _compare_means(prediction, reference, records)
-    shortest = 10 * records.time_scale  # a wave period, for floaters without slow modes
-    slowest = max(slowest_period(prediction.point.modes, records.names), shortest)
-    short, has_spectra = check_length(records, slowest), records.duration >= FEWEST * slowest
-    text = (
-        "without the wave elevation there is no replay, and sea state, signs and scale are not"
-        " checked"
-    )
-    limits = (*short, *([Finding(LIMIT, WAVE, text)] if unknown else []))
-    records = replace(records, findings=(*records.findings, *limits))
-    if has_spectra and not unknown:
-        found: Validation = _compare_spectra(prediction, reference, records, quadratic_drag)
-    else:
-        errors = _prediction_errors(prediction, records)
-        figures = {"prediction": errors, **sampling_figures(prediction, records)}
-        found = Validation(
-            **_evaluated(STATISTICS, prediction, reference, records, errors, figures)
+    needed = FEWEST * _shortest_segment(prediction, records)
+    if unknown:
+        text = (
+            "without the wave elevation there are no RAOs and no replay, and sea state, signs and"
+            " scale are not checked"
         )
-    if not short:
-        return found
-    return replace(found, channels=tuple(of_short_records(c, has_spectra) for c in found.channels))
+        limit = Finding(LIMIT, WAVE, text)
+    elif records.duration < needed:
+        text = f"{records.duration:.0f} s remain, but RAOs and a replay need {needed:.0f} s"
+        limit = Finding(LIMIT, "record length", text)
+    else:
+        return _compare_spectra(prediction, reference, records, quadratic_drag)
+    records = replace(records, findings=(*records.findings, limit))
+    errors = _prediction_errors(prediction, records)
+    figures = {"prediction": errors, **sampling_figures(prediction, records)}
+    return Validation(**_evaluated(STATISTICS, prediction, reference, records, errors, figures))
+
+
+def _shortest_segment(prediction: LoadCaseResult, records: Records) -> float:
+    """Length [s] that the segments of the spectra need at least."""
+    shortest = SHORTEST_SEGMENT * records.time_scale
+    point = prediction.point
+    if point.controlled is None and not np.any(prediction.response.excitation.wind_spectrum):
+        return shortest
+    # The wind drives the slowest mode, and a closed-loop replay is started with it.
+    return max(shortest, slowest_period(point.modes, records.names))
 
 
 def _lacks_waves(prediction: LoadCaseResult, records: Records) -> bool:
@@ -259,7 +283,7 @@ def _segment(modes: Modes, records: Records) -> float:
     widths = 2 * np.maximum(modes.damping_ratio, MIN_DAMPING) * hertz
     inside = (hertz > WHOLE_BAND[0]) & (hertz < WHOLE_BAND[1])
     narrowest = float(widths[inside].min()) if inside.any() else None
-    return scale * choose_segment(max(records.duration / scale, 10 * FEWEST), narrowest)
+    return scale * choose_segment(records.duration / scale, narrowest)
 
 
 def _radiation_memory(deck: Deck) -> tuple[float, float] | None:
@@ -295,7 +319,7 @@ def _compare(
         "prediction": _prediction_errors(model.prediction, records),
         **sampling_figures(model.prediction, records),
         **_variants(spectra, replay),
-        **_amplitude_errors(model, spectra, replay),
+        **_amplitude_errors(model, stationary, spectra, replay),
         **_record_figures(model, stationary, spectra),
         **correlations,
     }
@@ -373,7 +397,7 @@ def _evaluated(
         model_std = NAN if kind == MEAN else predicted.std[predicted.index(name)]
         own = _mean_errors(source.select([name]).mean[0] - datum, mean - datum, std, model_std)
         fields[name] = asdict(own) | {"prediction": own}
-    small = negligible_quantities(
+    small, differences = negligible_quantities(
         prediction, reference, {n: f["prediction"] for n, f in fields.items()}
     )
 
@@ -385,9 +409,10 @@ def _evaluated(
             tolerance=reference.tolerance_of(name),
             **fields[name],
         )
-        return with_checks(found, kind, reference, small)
+        return with_checks(found, kind, reference, small, differences[name])
 
-    inactive = () if kind == MEAN else check_constant(predicted, records, small)
+    excluded = {(name, "std") for name in fields if reference.tolerance_of(name).std is None}
+    inactive = () if kind == MEAN else check_constant(predicted, records, small | excluded)
     shared = (
         "files",
         "description",
@@ -424,20 +449,31 @@ def _variants(spectra: Estimate, replay: Replay) -> dict[str, np.ndarray]:
     values = {"std_error_hub_wind": replay.std_hub_wind} | {
         f"std_error_{name}": r.std for name, r in replay.responses.items()
     }
-    return {name: std / spectra.std - 1 for name, std in values.items() if std is not None}
+    errors = {name: std / spectra.std - 1 for name, std in values.items() if std is not None}
+    if replay.other_starts:
+        changes = [start.std - replay.responses["same_waves"].std for start in replay.other_starts]
+        errors["start_interval"] = _interval(changes) / spectra.std
+    return errors
+
+
+def _interval(deviations: Sequence[np.ndarray]) -> np.ndarray:
+    """Half width (c) of the 95 % interval of samples of a deviation whose mean is zero."""
+    return stdtrit(len(deviations), 0.975) * np.sqrt(np.mean(np.square(deviations), axis=0))
 
 
 def _amplitude_errors(
-    model: TransferModel, spectra: Estimate, replay: Replay
+    model: TransferModel, records: Records, spectra: Estimate, replay: Replay
 ) -> dict[str, np.ndarray]:
     """Errors (c) of amplitudes over frequency: of RAOs in waves, else of the roots of spectra."""
     frequency, whole = spectra.frequency, _band(model)
     bands = np.divide(BANDS, model.time_scale)
+    raos = {name: r.rao for name, r in replay.responses.items() if name != "same_waves"}
     if replay.rao is not None:
         target, amplitude, unsmoothed = map(
             np.nan_to_num, (spectra.energy_rao, replay.rao.magnitude, replay.rao.unsmoothed)
         )
         weight, confidence = np.sqrt(spectra.input_spectrum)[:, None], spectra.coherence
+        raos["smoothed"] = replay.rao.smoothed
     else:
         exact = replay.spectrum_unsmoothed
         if exact is None:  # the model's records are seen through the window alone
@@ -447,7 +483,7 @@ def _amplitude_errors(
         )
         weight, confidence = np.ones((1, 1)), np.ones_like(target)
 
-    def error(values: np.ndarray, against: np.ndarray = target, band=whole) -> np.ndarray:
+    def error(values, against=target, band=whole) -> np.ndarray:
         band = np.clip(band, *whole)
         if band[0] == band[1]:
             return np.full(target.shape[1], NAN)
@@ -455,21 +491,39 @@ def _amplitude_errors(
             np.nan_to_num(values) * weight, np.nan_to_num(against) * weight, frequency, band
         )
 
-    raos = {name: r.rao for name, r in replay.responses.items() if r.rao is not None}
-    if "same_waves" in raos:
-        estimator = error(amplitude, raos["same_waves"])
-    else:
-        estimator = np.full(target.shape[1], 0.5 / np.sqrt(spectra.averages))
-    return (
-        {
-            "rao_error": error(amplitude),
-            "rao_error_bands": np.stack([error(amplitude, band=b) for b in bands], axis=1),
-            "estimator_error": estimator,
-            "log_error": log_error(amplitude, target, confidence, frequency, whole),
-        }
-        | {f"rao_error_{name}": error(rao) for name, rao in raos.items()}
-        | _peaks(model, frequency, target, amplitude, unsmoothed)
-    )
+    figures = {
+        "rao_error": error(amplitude),
+        "rao_error_bands": np.stack([error(amplitude, band=b) for b in bands], axis=1),
+        "log_error": log_error(amplitude, target, confidence, frequency, whole),
+        **{f"rao_error_{name}": error(rao) for name, rao in raos.items()},
+        **_peaks(model, frequency, target, amplitude, unsmoothed),
+    }
+    if model.in_long_crested_waves:
+        changes = [error(amplitude, start.rao) for start in replay.other_starts]
+        of_start = _interval(changes) if changes else 0.0  # a closed-loop replay fits its start
+        figures["rao_uncertainty"] = np.hypot(_scatter(model, records, spectra, replay), of_start)
+    return figures
+
+
+def _scatter(
+    model: TransferModel, records: Records, spectra: Estimate, replay: Replay
+) -> np.ndarray:
+    """The RAO error (c) that the incoherent part of the records can cause, at the 95 % level."""
+    assert replay.series is not None  # every replay of one long-crested sea has them
+    recorded = records.cut(records.channels)
+    with_replay = [
+        estimate(
+            [y[:, k] for y in replay.series],
+            [y[:, [k]] for y in recorded],
+            records.step,
+            model.segment,
+        ).coherence
+        for k in range(len(records.names))
+    ]
+    # Both are too low: that with the waves at narrow peaks, that with the replay of a wrong model.
+    coherence = np.maximum(spectra.coherence, np.hstack(with_replay))
+    inside = spectra.frequency == spectra.frequency.clip(*_band(model))
+    return amplitude_scatter(spectra.output_spectrum[inside], coherence[inside], spectra.averages)
 
 
 def _peaks(

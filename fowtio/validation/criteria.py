@@ -13,17 +13,23 @@ from model.describe import reported
 from model.timeseries.errors import relative_mean_error
 
 NOT_EVALUATED = "not evaluated"
-PREDICTION, REPLAY, DECAY = "prediction", "replay", "decay"
+RAO = "rao"
+PREDICTION = "prediction"
+REPLAY = "replay"
+DECAY = "decay"
 SECONDARY = 0.1  # of the main component; a component that small adds 0.5 % to the resultant
 SMALL_MEAN = 0.25  # of σ; such a mean is 7 % of the expected one-hour extreme
-RESOLUTION = 1e-3  # of an angle [rad], of an offset over hub height, and of σ over the mean
+RESOLUTION = 1e-3  # of σ over the mean, and of the blade pitch [rad]
+SMALL_DIFFERENCE = 0.01  # of the range of a channel; a design margin is ten times as large
+EXTREME = 4.0  # σ, the largest deviation of a Gaussian response in three hours
+WIDEST = 0.3  # uncertainty that still allows a pass: that of σ from ten independent values
 _VECTORS = (
     ("PtfmSurge", "PtfmSway"),
     ("PtfmRoll", "PtfmPitch", "PtfmYaw"),
     ("TTDspFA", "TTDspSS"),
     ("NcIMUTAxs", "NcIMUTAys"),
     ("TwrBsFxt", "TwrBsFyt"),
-    ("TwrBsMxt", "TwrBsMyt"),
+    ("TwrBsMxt", "TwrBsMyt", "TwrBsMzt"),
 )
 _LABELS = {"std": "σ", "equivalent": "DEL", "rao": "RAO", "same_waves": "σ with quadratic drag"}
 
@@ -35,7 +41,7 @@ class Check:
     Attributes
     ----------
     stage : str
-        PREDICTION, REPLAY or DECAY.
+        RAO, PREDICTION, REPLAY or DECAY.
     quantity : str
         Such as "mean", "std", "equivalent" (DEL), "rao" or "period".
     tolerance : float or None
@@ -43,7 +49,8 @@ class Check:
     uncertainty : float
         Half-width of the 95 % interval of the error.
     negligible : bool
-        The quantity is too small for a relative error, in both model and reference.
+        The quantity is too small for a relative error in both model and reference, or a mean
+        exceeds its tolerance by a difference that is too small to matter.
     obstacle : str
         Why the reference allows no conclusion; empty if it does.
     """
@@ -112,17 +119,37 @@ def negligible(
     mean, std : mapping
         The larger magnitude of model and reference by channel, in SI units.
     """
-    unit = dict.fromkeys(("PtfmSurge", "PtfmSway", "PtfmHeave"), hub_height)
-    unit |= dict.fromkeys(("PtfmRoll", "PtfmPitch", "PtfmYaw", "BldPitch1"), 1.0)
-    found = set()
+    small = set()
     for name in std:
-        vector = [n for n in next((v for v in _VECTORS if name in v), (name,)) if n in std]
-        main_std, main_mean = (max(values[n] for n in vector) for values in (std, mean))
+        main_std = _main(name, std)
         level = 1.0 if name == "BldPitch1" else mean[name]  # the mean pitch is 0 below rated
         if std[name] <= max(secondary * main_std, RESOLUTION * level):
-            found.add((name, "std"))
-        if mean[name] <= max(
-            secondary * main_mean, SMALL_MEAN * main_std, RESOLUTION * unit.get(name, 0)
-        ):
-            found.add((name, "mean"))
-    return found
+            small.add((name, "std"))
+        smallest = small_difference(name, mean, std, hub_height)
+        if mean[name] <= max(secondary * _main(name, mean), SMALL_MEAN * main_std, smallest):
+            small.add((name, "mean"))
+    return small
+
+
+def small_difference(
+    name: str, mean: Mapping[str, float], std: Mapping[str, float], hub_height: float
+) -> float:
+    """Return the difference between two means of a channel that is too small to matter.
+
+    It is a fraction of the extreme value of the channel, or of the motion for which floaters are
+    designed. Lengths are relative to the hub height, so they hold at model scale too. See
+    `negligible` for the parameters.
+    """
+    design_range = {
+        **dict.fromkeys(("PtfmSurge", "PtfmSway"), hub_height / 4),
+        "PtfmHeave": hub_height / 10,
+        **dict.fromkeys(("PtfmRoll", "PtfmPitch", "PtfmYaw", "BldPitch1"), 0.1),  # rad
+    }
+    extreme = _main(name, mean) + EXTREME * _main(name, std)
+    return SMALL_DIFFERENCE * max(extreme, design_range.get(name, 0.0))
+
+
+def _main(name: str, values: Mapping[str, float]) -> float:
+    """The largest component of the vector that a channel belongs to."""
+    vector = next((v for v in _VECTORS if name in v), (name,))
+    return max(values[component] for component in vector if component in values)

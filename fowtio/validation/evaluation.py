@@ -2,27 +2,36 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import FAIL
+from fowtio.alerts import FAIL, INCONCLUSIVE
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.series.record import MEAN_REMOVED, NEVER_ZEROED
 from fowtio.study.references import Reference
-from fowtio.validation.criteria import PREDICTION, REPLAY, SMALL_MEAN, Check, mean_error, negligible
+from fowtio.validation.criteria import (
+    PREDICTION,
+    RAO,
+    REPLAY,
+    SMALL_MEAN,
+    WIDEST,
+    Check,
+    mean_error,
+    negligible,
+    small_difference,
+)
 from fowtio.validation.reference.counting import SampleStatistics
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import uniform_spectra
-from fowtio.validation.results import SPECTRA, WAVES, ChannelComparison, ChannelErrors
+from fowtio.validation.results import SPECTRA, TABLE, WAVES, ChannelComparison, ChannelErrors
 from model.loads.statistics import ESTIMATES, Statistics
 from model.timeseries.errors import deviation_interval, seen_by_record
 from model.timeseries.sampling import half_width, ratio
 
 BATCHES = 6  # of a record, for the interval of its mean: each has 3 or more slow periods
-TRANSIENT_ERROR = 0.5  # allowed in addition if a record has too few periods for an interval
-TOO_SHORT = "the records are too short"
+TOO_SHORT = "the records are too short for this quantity"
 
 
 def channel_errors(
@@ -67,10 +76,13 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
     size = np.maximum(np.abs(pooled.mean(axis=0) - records.datum), SMALL_MEAN * pooled.std(axis=0))
     curvature = np.sqrt(ratio(found.moments[:, 3], found.moments[:, 0]))  # Hz², as of a sine
     weighted = resolved * hertz[:, None] ** (2 / found.exponent)
+    # Batches of a short record are not independent. Its mean then varies with the slow response.
+    slow_variance = (predicted - resolved).sum(axis=0) * spacing / len(each)
+    mean_interval = np.maximum(half_width(batches), 1.96 * np.sqrt(slow_variance))
     return {
         "interval": interval(resolved, "std"),
         "equivalent_interval": interval(weighted, "equivalent"),
-        "mean_interval": np.hypot(half_width(batches), simulated["mean"]) / size,
+        "mean_interval": np.hypot(mean_interval, simulated["mean"]) / size,
         "record_bias": np.sqrt(ratio(predicted.sum(axis=0), resolved.sum(axis=0))).clip(1) - 1,
         "step_bias": 1 / np.sinc((np.sqrt(curvature) * records.step).clip(0, 0.5)) - 1,
     }
@@ -78,28 +90,46 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
 
 def negligible_quantities(
     prediction: LoadCaseResult, reference: Reference, errors: Mapping[str, ChannelErrors]
-) -> set[tuple[str, str]]:
-    """Return `criteria.negligible`, except for σ of channels that table NTol names exactly."""
-    found = prediction.statistics
+) -> tuple[set[tuple[str, str]], dict[str, float]]:
+    """Return `criteria.negligible`, and the `criteria.small_difference` by channel.
+
+    If table NTol names a channel exactly, its σ is never negligible and every difference matters.
+    """
+    found, hub_height = prediction.statistics, prediction.model.structure.hub_height
     mean, std = dict.fromkeys(found.names, 0.0), dict(zip(found.names, found.std, strict=True))
     for name, e in errors.items():
         mean[name] = np.nanmax(np.abs([e.mean, e.mean_reference, 0.0]))
         std[name] = np.nanmax([e.std, e.std_reference, 0.0])
-    small = negligible(mean, std, prediction.model.structure.hub_height)
-    named = {(t.channel.lower(), "std") for t in reference.tolerances}
-    return {(n, q) for n, q in small if (n.lower(), q) not in named}
+    small = negligible(mean, std, hub_height)
+    differences = {name: small_difference(name, mean, std, hub_height) for name in errors}
+    for name in errors:
+        if name.lower() in (t.channel.lower() for t in reference.tolerances):
+            small.discard((name, "std"))
+            differences[name] = 0.0
+    return small, differences
 
 
 def with_checks(
-    channel: ChannelComparison, kind: str, reference: Reference, small: set[tuple[str, str]]
+    channel: ChannelComparison,
+    kind: str,
+    reference: Reference,
+    small: set[tuple[str, str]],
+    difference: float,
 ) -> ChannelComparison:
-    """Return a channel with a check of every error that the comparison gives."""
+    """Return a channel with a check of every error that the comparison gives, the RAO first.
+
+    `small` and the small `difference` of its means are those of `negligible_quantities`.
+    """
     has_mean = reference.zero != MEAN_REMOVED or channel.name in NEVER_ZEROED
-    stages = {PREDICTION: _predicted(channel)}
+    stages: dict[str, Iterable[tuple[str, float, float]]] = {}
+    if kind in (WAVES, TABLE):
+        stages[RAO] = [("rao", channel.rao_error, channel.rao_uncertainty)]
+    stages[PREDICTION] = _predicted(channel)
     if kind in (WAVES, SPECTRA):
         stages[REPLAY] = _replayed(channel)
-    checks = [
-        Check(
+
+    def judged(stage: str, quantity: str, error: float, uncertainty: float) -> Check:
+        check = Check(
             stage=stage,
             channel=channel.name,
             quantity=quantity,
@@ -108,6 +138,16 @@ def with_checks(
             uncertainty=float(np.nan_to_num(uncertainty)),
             negligible=(channel.name, "mean" if quantity == "mean" else "std") in small,
         )
+        if check.uncertainty > max(WIDEST, check.tolerance or 0.0):
+            check = _obstructed(check, TOO_SHORT)
+        if quantity == "mean" and check.verdict in (FAIL, INCONCLUSIVE):
+            means = getattr(channel, stage)
+            if abs(means.mean - means.mean_reference) <= difference:
+                return replace(check, negligible=True)
+        return check
+
+    checks = [
+        judged(stage, quantity, error, uncertainty)
         for stage, errors in stages.items()
         for quantity, error, uncertainty in errors
         if not np.isnan(error) and (has_mean or quantity != "mean")
@@ -122,7 +162,9 @@ def _predicted(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
         ("std", c.prediction.std_error, c.interval, c.record_bias),
         ("equivalent", c.prediction.equivalent_error, c.equivalent_interval, c.step_bias),
     ):
-        yield quantity, error, interval * (1 + error) + bias * (error > 0)
+        # A lightly damped channel may still ring from the start of a simulation.
+        sampling = np.fmax(interval * (1 + error), c.start_interval)
+        yield quantity, error, sampling + bias * (error > 0)
 
 
 def _replayed(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
@@ -131,34 +173,20 @@ def _replayed(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
         std = c.interval_in_records
         equivalent = c.equivalent_interval * std / (c.interval or 1.0)
     else:  # the replay of the time series shows the error of the estimated input spectra
-        std = np.fmin(abs(c.std_error - c.std_error_same_waves), c.interval)
-        equivalent = c.equivalent_interval + c.step_bias * (c.equivalent_error > 0)
+        std = np.fmin(abs(c.std_error - c.std_error_same_waves), c.interval) + c.start_interval
+        equivalent = max(c.equivalent_interval, c.start_interval)
+        equivalent += c.step_bias * (c.equivalent_error > 0)
     yield "mean", c.mean_error, c.mean_interval
     yield "std", c.std_error, std
     yield "equivalent", c.equivalent_error, equivalent
     if c.tolerance.same_waves is not None:
         yield "same_waves", c.std_error_quadratic_drag, 0.0
-    if c.tolerance.rao is not None:  # the errors of model and estimator add in quadrature
-        own = np.sqrt(max(c.rao_error**2 - c.estimator_error**2, 0.0))
-        yield "rao", c.rao_error, c.rao_error - own
 
 
-def of_short_records(channel: ChannelComparison, has_spectra: bool) -> ChannelComparison:
-    """Return a channel whose statistics cannot pass, and fail only beyond their full interval."""
-    full = {c.quantity: c.uncertainty for c in channel.checks if c.stage == PREDICTION}
-
-    def limited(check: Check) -> Check:
-        if check.quantity == "same_waves":  # a deterministic comparison
-            return check
-        interval = max(check.uncertainty, full.get(check.quantity, 0.0))
-        check = replace(check, uncertainty=interval + (0.0 if has_spectra else TRANSIENT_ERROR))
-        return check if check.verdict == FAIL else replace(check, obstacle=TOO_SHORT)
-
-    return replace(channel, checks=tuple(map(limited, channel.checks)))
+def unable_to_pass(channel: ChannelComparison, reason: str) -> ChannelComparison:
+    """Return a channel whose checks are inconclusive for a reason, unless they fail."""
+    return replace(channel, checks=tuple(_obstructed(check, reason) for check in channel.checks))
 
 
-def of_invalid_result(channel: ChannelComparison) -> ChannelComparison:
-    """Return a channel whose checks cannot pass, because the prediction has an error alert."""
-    reason = "the prediction has an error alert"
-    checks = (c if c.verdict == FAIL else replace(c, obstacle=reason) for c in channel.checks)
-    return replace(channel, checks=tuple(checks))
+def _obstructed(check: Check, reason: str) -> Check:
+    return check if check.verdict == FAIL else replace(check, obstacle=reason)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 
 import numpy as np
 from scipy.stats import chi2, norm
@@ -31,6 +32,7 @@ from fowtio.report.chart import (
 )
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, panel_label, slug, squared, tension_channels
+from fowtio.validation.criteria import RAO, Check
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.replay.responses import ModelRaos
 from fowtio.validation.results import (
@@ -59,10 +61,10 @@ def drawings(
         if not isinstance(comparison, SpectralValidation):
             continue
         groups = _groups(comparison)
-        for label, names in groups.items():
-            yield _spectra_figure(comparison, names, label)
         if raos := comparison.replay.rao:
             yield from (_rao_figure(comparison, raos, n, label) for label, n in groups.items())
+        for label, names in groups.items():
+            yield _spectra_figure(comparison, names, label)
         shown = _present(comparison, (*MOTIONS, TOWER[0])) or [comparison.channels[0].name]
         closed_loop = _present(comparison, ROTOR) if comparison.in_operation else []
         yield _history_figure(comparison, [*shown, *closed_loop])
@@ -168,11 +170,13 @@ def _rao_figure(
     caption = (
         f"Load case {comparison.title}: {_records(comparison)} of {comparison.duration:.0f} s,"
         f" {estimate.averages:.0f} independent averages of {estimate.segment:g} s. Magnitude"
-        " √(Syy/Sηη) with 95 % bounds, phase of Sηy/Sηη, coherence γ²; the model is smoothed with"
-        " the same window."
+        " √(Syy/Sηη) with 95 % bounds, phase of Sηy/Sηη, coherence γ². The magnitude of the model"
+        " is estimated in the same way, from its response to the recorded waves."
     )
-    title = f"RAOs of the replay: {label}"
-    return _drawing(comparison, label, title, caption, _panels(comparison, names, panel))
+    drawing = _drawing(
+        comparison, label, f"RAOs: {label}", caption, _panels(comparison, names, panel)
+    )
+    return replace(drawing, group=f"RAOs {comparison.title}")
 
 
 def _hertz(frequency: np.ndarray) -> Axis:
@@ -208,7 +212,7 @@ def _magnitude(
         curves=curves,
         y=Axis(low=0.0, high=1.15 * top),
         height=150,
-        note=f"σ {signed_percent(channel.std_error)} %, RAO {100 * channel.rao_error:.1f} %",
+        note=f"error {100 * channel.rao_error:.1f} %: {channel.rao_verdict}",
     )
 
 
@@ -412,6 +416,12 @@ def _damping(d: DecayComparison) -> Panel:
         plots=[Plot(curves=curves, y=Axis(low=0.0, high=max(1.25 * np.max([model, fit]), 0.1)))],
         width=HALF,
     )
+
+
+def error_text(check: Check, decimals: int = 1) -> str:
+    """The error of a check in per cent. That of an RAO is a magnitude and has no sign."""
+    text = signed_percent(check.error, decimals)
+    return text.removeprefix("+") if check.stage == RAO else text
 
 
 def signed_percent(fraction: float, decimals: int = 1) -> str:

@@ -9,10 +9,11 @@ from fowtio.alerts import ATTENTION, FAIL, FAILED, INCONCLUSIVE, PASS
 from fowtio.report.document import HeatMap, Shade
 from fowtio.report.table import Table, columns
 from fowtio.study.references import CALIBRATION
-from fowtio.validation.criteria import DECAY, Check
-from fowtio.validation.figures import signed_percent
+from fowtio.validation.criteria import DECAY, RAO, Check
+from fowtio.validation.figures import error_text
 from fowtio.validation.results import Case
 
+_STAGES = {RAO: "RAOs", DECAY: "decay tests"}
 _LEGEND = {
     "low": "pass, up to ⅓ of the tolerance",
     "medium": "up to ⅔",
@@ -34,9 +35,9 @@ def heat_map(cases: Sequence[Case], stage: str) -> HeatMap:
         if check.stage == stage and not check.negligible
     }
     return HeatMap(
-        title=f"Errors of the {'decay tests' if stage == DECAY else stage} in per cent",
-        caption="A positive error means that the model value is above the reference. A cell is"
-        " empty if the quantity is negligible or is not compared.",
+        title=f"Errors of the {_STAGES.get(stage, stage)} in per cent",
+        caption="A plus sign means that the model value is above the reference. A cell is empty if"
+        " the quantity is negligible or is not compared.",
         cells=cells,
         columns=labels if stage == DECAY else list(dict.fromkeys(c.channel for c in checks)),
         legend=_LEGEND,
@@ -78,5 +79,5 @@ def _shade(check: Check) -> Shade:
         tip += f"; tolerance {100 * check.tolerance:g} %"
         if check.verdict == PASS:
             level = ("low", "medium", "high")[sum(3 * size > k * check.tolerance for k in (1, 2))]
-    text = signed_percent(check.error, 0 if size >= 0.1 else 1) if isfinite(size) else ""
+    text = error_text(check, 0 if size >= 0.1 else 1) if isfinite(size) else ""
     return Shade(text, level, tip)

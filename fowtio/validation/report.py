@@ -33,8 +33,8 @@ from fowtio.results.report.assembly import model_contents
 from fowtio.results.tables import assumptions, conditions_label
 from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.validation import tables
-from fowtio.validation.criteria import DECAY, PREDICTION, REPLAY, Check, largest
-from fowtio.validation.figures import drawings, signed_percent
+from fowtio.validation.criteria import DECAY, PREDICTION, RAO, REPLAY, Check, largest
+from fowtio.validation.figures import drawings, error_text
 from fowtio.validation.overview import heat_map, tolerances
 from fowtio.validation.results import Case, SpectralValidation, Validation, as_flag
 from fowtio.validation.statements import CRITERIA, METHOD, headline, limits
@@ -43,6 +43,7 @@ from fowtio.validation.study import StudyValidation
 MEANING = {
     "verdict": "pass, fail or inconclusive: the worst of the checks of all validation cases",
     "passed": "true for pass, false for fail, otherwise null",
+    "rao_error": "error of the RAO magnitudes, both estimated in the recorded waves",
     "prediction": "the result of fowtio run",
     "replay": (
         "the model with the inputs that replay_takes_from_reference lists; std_error, mean_error"
@@ -82,7 +83,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             lead=_lead(study),
             verdicts=verdicts,
             cards=_cards(study.cases()),
-            tables=[heat_map(cases, PREDICTION), tables.summary(cases)],
+            tables=[heat_map(cases, RAO), heat_map(cases, PREDICTION), tables.summary(cases)],
             inputs=inputs,
             command=repeat_command(study.assembly, "validate", "validation"),
         ),
@@ -129,7 +130,7 @@ def _lead(study: StudyValidation) -> str:
 
 
 def _largest_errors(cases: Sequence[Case]) -> dict[str, tuple[str, Check]]:
-    """Case and check with the largest error of the prediction, by quantity."""
+    """Case and check with the largest error of the RAOs and the prediction, by quantity."""
     titles = {c: case.title for case in cases for c in case.checks if c.stage != REPLAY}
     quantities = dict.fromkeys(check.quantity for check in titles)
     found = [largest(c for c in titles if c.quantity == quantity) for quantity in quantities]
@@ -139,8 +140,8 @@ def _largest_errors(cases: Sequence[Case]) -> dict[str, tuple[str, Check]]:
 def _cards(cases: Sequence[Case]) -> list[Card]:
     return [
         Card(
-            label=f"Largest error of a predicted {check.label}",
-            value=f"{signed_percent(check.error)} %",
+            label=f"Largest {check.label} error",
+            value=f"{error_text(check)} %",
             note=f"{check.channel} in {title}: {check.verdict}",
         )
         for title, check in _largest_errors(cases).values()
@@ -160,7 +161,11 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         Bullets("Assumptions", assumptions(study.assembly)),
         Bullets("Notes on the input", notes_of(assembly_alerts(study.assembly))),
     ]
+    raos: list[Block] = []
+    for comparison in comparisons:
+        raos += [tables.rao_table(comparison), Figures(group=f"RAOs {comparison.title}")]
     return [
+        Section("Response amplitude operators", raos),
         Section("Errors of replay and decay tests", [heat_map(cases, s) for s in (REPLAY, DECAY)]),
         Section("Model", model),
         Section(
@@ -183,9 +188,9 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
 
 def _case_section(study: StudyValidation, comparison: Validation) -> Section:
     conditions = ("Conditions", conditions_label(study.assembly.named_case(comparison.state)))
-    content = [
+    content: list[Block] = [
         Rows("Reference data", [conditions, *tables.provenance(comparison)]),
-        *comparison.tables,
+        *(table for table in comparison.tables if table.name != "validation_rao"),
         Figures(group=f"validation {comparison.title}"),
     ]
     title = f"{comparison.reference.use.capitalize()} case {comparison.title}: {comparison.verdict}"

@@ -127,14 +127,18 @@ class ChannelComparison(ChannelErrors):
         Scatter of the reference from seed to seed.
     mean_error_rest, mean_interval : float
         Error of the mean at the position at rest; half width of the 95 % interval of the mean.
+    start_interval : float
+        Half width of the 95 % interval of `std_error` due to the unknown initial state.
     rao_error : float
-        Error of the amplitudes, weighted by energy, over the whole band.
-    rao_error_same_waves, rao_error_quadratic_drag, rao_error_memory : float
+        Error of the amplitudes in the recorded waves, weighted by energy, over the whole band.
+    rao_uncertainty : float
+        The `rao_error` that a perfect model stays below in 95 % of such records.
+    rao_error_smoothed : float
+        The same error of the model's expected RAO, which includes the scatter of the estimate.
+    rao_error_quadratic_drag, rao_error_memory : float
         As for the standard deviation.
     rao_error_bands : tuple of float
         The same in each of `model.timeseries.errors.BANDS`.
-    estimator_error : float
-        The `rao_error` that a perfect model would have.
     log_error : float
         Logarithmic error of the amplitudes.
     peak_frequency, peak_frequency_error, peak_error : float
@@ -170,12 +174,13 @@ class ChannelComparison(ChannelErrors):
     scatter: float = NAN
     mean_error_rest: float = NAN
     mean_interval: float = NAN
+    start_interval: float = 0.0
     rao_error: float = NAN
-    rao_error_same_waves: float = NAN
+    rao_uncertainty: float = NAN
+    rao_error_smoothed: float = NAN
     rao_error_quadratic_drag: float = quantity(key="rao_error_nonlinear", default=NAN)
     rao_error_memory: float = NAN
     rao_error_bands: tuple[float, ...] = (NAN,) * 4
-    estimator_error: float = NAN
     log_error: float = NAN
     peak_frequency: float = quantity("Hz", default=NAN)
     peak_frequency_error: float = NAN
@@ -264,7 +269,7 @@ class Validation:
     alerts : tuple of Alert
         Errors and warnings about the predicted response.
     tables : tuple of Table
-        Errors by channel, those of the prediction first.
+        Errors by channel, those of the RAOs first.
     """
 
     state: str

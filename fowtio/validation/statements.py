@@ -8,20 +8,30 @@ from textwrap import shorten
 
 from fowtio.alerts import INCONCLUSIVE, VERDICTS, Verdict, counted
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
-from fowtio.validation.criteria import NOT_EVALUATED, REPLAY, RESOLUTION, SECONDARY, largest
-from fowtio.validation.figures import signed_percent
+from fowtio.validation.criteria import (
+    DECAY,
+    NOT_EVALUATED,
+    PREDICTION,
+    RAO,
+    RESOLUTION,
+    SECONDARY,
+    SMALL_DIFFERENCE,
+    WIDEST,
+    largest,
+)
+from fowtio.validation.figures import error_text
 from fowtio.validation.reference.records import LIMIT
-from fowtio.validation.replay.record_checks import MIN_PERIODS
-from fowtio.validation.results import MEAN, TABLE, Case, Validation, verdict_of
+from fowtio.validation.results import MEAN, SPECTRA, TABLE, Case, Validation, verdict_of
 from fowtio.validation.study import StudyValidation
 
 COLOURS = {verdict: result for result, verdict in VERDICTS.items()}
 CRITERIA = (
     (
-        "Each check compares one quantity of one channel: the mean, the standard deviation (σ)"
-        " or the damage-equivalent load (DEL) at 1 Hz. The error is the model value minus the"
-        " reference value, divided by the magnitude of the reference (for a mean, by at least"
-        " σ/4)."
+        "Each check compares one quantity of one channel: the response amplitude operator (RAO),"
+        " the mean, the standard deviation (σ) or the damage-equivalent load (DEL) at 1 Hz. The"
+        " error is the model value minus the reference value, divided by the magnitude of the"
+        " reference (for a mean, by at least σ/4). For an RAO, both are root-mean-square values"
+        " over the frequencies."
     ),
     (
         "The study file sets the tolerances. Unless it gives one for the DEL, that of σ"
@@ -31,14 +41,14 @@ CRITERIA = (
     (
         "A check passes if the error is within the tolerance. It fails if the error exceeds the"
         " tolerance by more than the sampling uncertainty (95 %). Otherwise it is inconclusive."
-        f" Statistics of records with fewer than {MIN_PERIODS:g} periods of the slowest mode cannot"
-        " pass."
+        f" Each check has its own uncertainty, and cannot pass if that exceeds {100 * WIDEST:g} %."
     ),
     (
         "A quantity is not evaluated if it is negligible in both model and reference: below"
         f" {100 * SECONDARY:g} % of the main component of the same vector (sway beside surge), a"
-        f" mean below σ/4, a σ below {100 * RESOLUTION:g} % of the mean, or"
-        f" a mean offset below {100 * RESOLUTION:g} % of hub height or {RESOLUTION:g} rad."
+        f" mean below σ/4, or a σ below {100 * RESOLUTION:g} % of the mean. A mean, or a difference"
+        f" of means, is also negligible below {100 * SMALL_DIFFERENCE:g} % of the extreme value of"
+        " the channel or of the motion for which floaters are designed."
     ),
     (
         "The overall verdict is the worst of all checks of the validation cases. An error in their"
@@ -61,12 +71,13 @@ METHOD = (
         " synthesised record; those of tabulated reference spectra by Dirlik's method."
     ),
     (
-        "The RAO or spectrum error is √(Σ(a − a_ref)²/Σ a_ref²) of the response amplitudes a."
-        " Spectra of the model are smoothed with the same window as those of the records."
+        "The RAO or spectrum error is √(Σ(a − a_ref)²/Σ a_ref²) of the response amplitudes a. The"
+        " RAOs of model and reference are estimated in the same way and in the same waves. Their"
+        " uncertainty follows from the coherence of the channel and its unknown initial state."
     ),
     (
         "The reference data are checked for signs, units, scale, gaps, time shifts, wave-probe"
-        " position, wave height and period, length and duplicates. Most of these checks need the"
+        " position, wave height and period, and duplicates. Most of these checks need the"
         " wave elevation."
     ),
 )
@@ -81,13 +92,14 @@ def headline(cases: Sequence[Case], use: str = VALIDATION) -> Verdict:
         parts = ["The study has no reference that is independent of the calibration."]
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors: {'; '.join(wrong)}.")
-    if check := largest(c for c in checks if c.stage != REPLAY):
-        case = next(case for case in cases if check in case.checks)
-        status = check.reason if check.verdict == NOT_EVALUATED else check.verdict
-        parts.append(
-            f"The largest error of the prediction is {signed_percent(check.error)} %"
-            f" ({check.label} of {check.channel} in {case.title}; {status})."
-        )
+    for subject, stages in (("RAOs", (RAO,)), ("prediction", (PREDICTION, DECAY))):
+        if check := largest(c for c in checks if c.stage in stages):
+            case = next(case for case in cases if check in case.checks)
+            status = check.reason if check.verdict == NOT_EVALUATED else check.verdict
+            parts.append(
+                f"The largest error of the {subject} is {error_text(check)} %"
+                f" ({check.label} of {check.channel} in {case.title}; {status})."
+            )
     for kind in (INCONCLUSIVE, NOT_EVALUATED):
         if reasons := Counter(c.reason for c in checks if c.verdict == kind):
             listed = "; ".join(f"{reason} ({n})" for reason, n in reasons.items())
@@ -121,6 +133,8 @@ def _limits_of(comparison: Validation) -> Iterator[str]:
         yield "the wave spectrum of the load case was estimated from the reference"
     if comparison.kind == MEAN:
         yield "the records have no waves or turbulence, so only the static equilibrium is compared"
+    if comparison.kind == SPECTRA:
+        yield "RAOs are not compared, because they need one long-crested sea without turbulence"
     if comparison.kind == TABLE:
         yield "the table is taken as exact; means and phases are not compared"
     yield from (f"{f.subject}: {f.text}" for f in comparison.findings if f.severity == LIMIT)

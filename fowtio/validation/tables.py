@@ -16,9 +16,9 @@ from fowtio.formats.series.record import file_name
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.table import Table, columns, table_of
 from fowtio.report.workbook import Numbers
-from fowtio.validation.criteria import PREDICTION, REPLAY, largest, worst
+from fowtio.validation.criteria import DECAY, PREDICTION, RAO, REPLAY, largest, worst
 from fowtio.validation.decay import DecayComparison
-from fowtio.validation.figures import signed_percent
+from fowtio.validation.figures import error_text
 from fowtio.validation.results import (
     MEAN,
     TABLE,
@@ -44,14 +44,14 @@ def summary(cases: Sequence[Case]) -> Table:
             float(sum(c.verdict == v for c in case.checks)) for v in (PASS, INCONCLUSIVE, FAIL)
         ]
         errors = []
-        for replay in (False, True):
-            c = largest(c for c in case.checks if (c.stage == REPLAY) == replay)
-            errors.append(f"{signed_percent(c.error)} %, {c.label} {c.channel}" if c else "–")
+        for stages in ((RAO,), (PREDICTION, DECAY), (REPLAY,)):
+            c = largest(c for c in case.checks if c.stage in stages)
+            errors.append(f"{error_text(c)} %, {c.label} {c.channel}" if c else "–")
         verdict = verdict_of([case]) + " (reference data)" * case.has_errors
         rows.append((case.title, case.use, verdict, *counts, *errors))
     headings = columns(
         "Case | Use | Verdict | Pass [:.0f] | Inconclusive [:.0f] | Fail [:.0f]",
-        "Largest error, prediction | Largest error, replay",
+        "Largest error, RAO | Largest error, prediction | Largest error, replay",
     )
     return Table(
         name="verdicts_by_case", title="Verdicts by case", columns=headings, rows=tuple(rows)
@@ -69,7 +69,7 @@ def all_checks(cases: Sequence[Case]) -> Table:
             *(c.verdict, c.reason),
         )
         for case in cases
-        for c in sorted(case.checks, key=lambda check: check.stage == REPLAY)
+        for c in sorted(case.checks, key=lambda check: (check.stage != RAO, check.stage == REPLAY))
     ]
     headings = columns(
         "Case | Use | Stage | Channel | Quantity | Error [%:.1f] | Tolerance [%:.1f]",
@@ -79,7 +79,7 @@ def all_checks(cases: Sequence[Case]) -> Table:
 
 
 def channel_tables(comparison: Validation) -> tuple[Table, ...]:
-    """Return the statistics of every channel: first the prediction, then the replay."""
+    """Return the errors of every channel: of the RAOs, of the prediction and of the replay."""
     taken = "only the wave spectrum" if comparison.reference.gives_spectrum else "nothing"
     note = f"These are the results of fowtio run; {taken} is taken from the reference."
     if comparison.kind == MEAN:
@@ -88,11 +88,36 @@ def channel_tables(comparison: Validation) -> tuple[Table, ...]:
         note = "Both statistics are those of the frequency range of the table."
     else:
         note += " Means are relative to the zero of the records." * bool(comparison.reference.zero)
-    found = _statistics(comparison, PREDICTION, f"{note} Negligible values have no error.")
-    if not isinstance(comparison, SpectralValidation):
-        return (found,)
-    note = f"The replay takes from the reference: {'; '.join(comparison.replay.from_reference)}."
-    return found, _statistics(comparison, REPLAY, note + f" {_COUNTED}" * comparison.in_operation)
+    note += " Negligible values and differences have no error."
+    tables = [rao_table(comparison), _statistics(comparison, PREDICTION, note)]
+    if isinstance(comparison, SpectralValidation):
+        note = (
+            f"The replay takes from the reference: {'; '.join(comparison.replay.from_reference)}."
+        )
+        if comparison.in_operation:
+            note += f" {_COUNTED}"
+        tables.append(_statistics(comparison, REPLAY, note))
+    return tuple(table for table in tables if table is not None)
+
+
+def rao_table(comparison: Validation) -> Table | None:
+    """Return the checks of the RAOs, None without any."""
+    checks = [c for c in comparison.checks if c.stage == RAO and not c.negligible]
+    if not checks:
+        return None
+    cells: Cells = {
+        "Channel": lambda check: check.channel,
+        "RAO error [%:.1f]": _percent("error"),
+        "Tolerance [%:.1f]": _percent("tolerance"),
+        "Uncertainty [%:.1f]": _percent("uncertainty"),
+        "Verdict": lambda check: check.verdict,
+    }
+    note = "The error is the root-mean-square difference of the magnitudes"
+    if isinstance(comparison, SpectralValidation):
+        low, high = comparison.band
+        note += f" from {low:.3g} to {high:.3g} Hz, weighted by the wave spectrum"
+    heading = f"{comparison.reference.use.capitalize()} case {comparison.title}: RAOs"
+    return table_of("validation_rao", heading, checks, cells, f"{note}.")
 
 
 def _statistics(comparison: Validation, stage: str, note: str) -> Table:
@@ -162,18 +187,20 @@ def _raos(comparison: SpectralValidation) -> Table:
     cells = {
         "Channel": _CHANNEL["Channel"],
         "RAO error [%]": _percent("rao_error"),
-        "same waves [%]": _percent("rao_error_same_waves"),
         "quadratic drag [%]": _percent("rao_error_quadratic_drag"),
         "and memory [%]": _percent("rao_error_memory"),
-        "estimator [%]": _percent("estimator_error"),
+        "smoothed [%]": _percent("rao_error_smoothed"),
         "peak [Hz]": lambda c: c.peak_frequency,
         "peak shift [%]": _percent("peak_frequency_error"),
         "peak height [%:.1f]": _percent("peak_error"),
         "coherence [:.2f]": lambda c: c.coherence_mean,
     }
-    note = "The estimator error is the RAO error that a perfect model would have."
-    heading = f"Load case {comparison.title}: RAOs"
-    return table_of("validation_rao", heading, _varying(comparison), cells, note)
+    note = (
+        "Smoothed: the RAO of the model is only smoothed with the window, and not estimated in the"
+        " recorded waves. This error includes the scatter of the estimate."
+    )
+    heading = f"Load case {comparison.title}: variants of the RAOs"
+    return table_of("validation_rao_variants", heading, _varying(comparison), cells, note)
 
 
 def _each_record(comparison: Validation) -> Table | None:

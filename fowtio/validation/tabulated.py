@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict, replace
+from dataclasses import asdict
 from pathlib import Path
 
 import numpy as np
@@ -14,7 +14,6 @@ from fowtio.errors import ModelError
 from fowtio.formats.series.channels import ERROR, WAVE, Finding
 from fowtio.formats.series.spectra import FrequencyTable, read_frequency_table
 from fowtio.study.references import Reference
-from fowtio.validation.criteria import PREDICTION, Check
 from fowtio.validation.evaluation import negligible_quantities, with_checks
 from fowtio.validation.reference.records import LIMIT, comparable_channels
 from fowtio.validation.replay.transfer import solve_again
@@ -43,7 +42,8 @@ def compare_table(
     names = [name for name in units if name in table.origins]
     curves = {name: _curve(result, name, name in table.raos) for name in names}
     errors = {n: _errors(result, table, n, units[n], curves[n]) for n in names}
-    small, channels = negligible_quantities(prediction, reference, errors), []
+    small, _ = negligible_quantities(prediction, reference, errors)
+    channels = []
     for name, own in errors.items():
         channel = ChannelComparison(
             name=name,
@@ -51,13 +51,10 @@ def compare_table(
             name_in_files=table.origins[name].name,
             tolerance=reference.tolerance_of(name),
             prediction=own,
+            rao_error=_rao_error(result, table, name, curves[name]),
             **asdict(own),
         )
-        channel = with_checks(channel, TABLE, reference, small)
-        if name in table.raos:
-            model = np.interp(table.omega, result.omega, curves[name])
-            channel = _with_rao_check(channel, model, table.raos[name], (name, "std") in small)
-        channels.append(channel)
+        channels.append(with_checks(channel, TABLE, reference, small, 0.0))
     return TableValidation(
         state=reference.state,
         kind=TABLE,
@@ -126,20 +123,15 @@ def _errors(
     return ChannelErrors(**figures)
 
 
-def _with_rao_check(
-    channel: ChannelComparison, model: np.ndarray, given: np.ndarray, negligible: bool
-) -> ChannelComparison:
-    check = Check(
-        stage=PREDICTION,
-        channel=channel.name,
-        quantity="rao",
-        error=float(np.linalg.norm(model - given) / np.linalg.norm(given))
-        if given.any()
-        else np.inf,
-        tolerance=channel.tolerance.rao or channel.tolerance.std,
-        negligible=negligible,
-    )
-    return replace(channel, rao_error=check.error, checks=(*channel.checks, check))
+def _rao_error(
+    result: LoadCaseResult, table: FrequencyTable, name: str, curve: np.ndarray
+) -> float:
+    """Relative root-mean-square error at the frequencies of the table; NaN for a spectrum."""
+    if name not in table.raos:
+        return NAN
+    given = table.raos[name]
+    difference = np.interp(table.omega, result.omega, curve) - given
+    return float(np.linalg.norm(difference) / np.linalg.norm(given)) if given.any() else np.inf
 
 
 def _findings(result: LoadCaseResult, table: FrequencyTable, names: list[str]) -> list[Finding]:

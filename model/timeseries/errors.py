@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import numpy as np
-from scipy.special import ndtri
+from scipy.special import chdtri, ndtri
 
 BANDS = ((0.006, 0.02), (0.02, 0.05), (0.05, 0.1), (0.1, 0.2))  # Hz
 WHOLE_BAND = (0.006, 0.199)
+_HANN_BINS = 35 / 18  # frequencies per independent value: 1 + 2 (2/3)² + 2 (1/6)²
 
 
 def rao_error(model, reference, input_spectrum, frequency, band=WHOLE_BAND) -> np.ndarray:
@@ -52,6 +53,29 @@ def amplitude_error(model, reference, frequency, band=WHOLE_BAND) -> np.ndarray:
     model, reference = np.nan_to_num(model[inside]), np.nan_to_num(reference[inside])
     total = np.maximum((reference**2).sum(axis=0), 1e-300)
     return np.sqrt(((model - reference) ** 2).sum(axis=0) / total)
+
+
+def amplitude_scatter(spectrum, coherence, averages: float, level: float = 0.95) -> np.ndarray:
+    """Return the `amplitude_error` (c,) that a perfect model stays below with a probability.
+
+    Model and record have the same input, so only the incoherent part of the record scatters. Its
+    spectrum S has the variance S² (1 - γ⁴) / averages, and the root of S has the variance
+    S (1 - γ⁴) / (4 averages). The sum of the squared errors is taken as χ² distributed, with the
+    degrees of freedom that give it the right variance (Satterthwaite, 1946).
+
+    Parameters
+    ----------
+    spectrum : (n, c) array
+        Of the record, estimated with Hann windows, at the frequencies that count.
+    coherence : (n, c) array
+        γ² of the record with the response of the model.
+    averages : float
+        Number of independent segments.
+    """
+    variance = spectrum * (1 - coherence**2).clip(1e-12) / (4 * averages)
+    total = variance.sum(axis=0)
+    freedom = (1 / ((variance / total) ** 2).sum(axis=0) / _HANN_BINS).clip(1)
+    return np.sqrt(total / spectrum.sum(axis=0) * chdtri(freedom, 1 - level) / freedom)
 
 
 def log_error(model, reference, coherence, frequency, band=WHOLE_BAND) -> np.ndarray:

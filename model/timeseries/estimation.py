@@ -229,10 +229,7 @@ def smooth_like_welch(spectrum, step_hz: float, segment: float, sample: float) -
     mirrored = np.concatenate(
         [spectrum[reach:0:-1].conj(), spectrum, np.zeros((reach, *spectrum.shape[1:]))]
     )
-    out = np.zeros_like(spectrum)
-    for k, weight in enumerate(power):
-        out += weight * mirrored[k : k + len(spectrum)]
-    return out
+    return np.apply_along_axis(np.correlate, 0, mirrored, power)
 
 
 def _ratio(a: np.ndarray, b: np.ndarray) -> np.ndarray:

@@ -236,8 +236,7 @@ def test_shape_of_the_response_in_white_noise(oc4_validation):
         assert c.coherence_mean > 0.9, c.name
         assert abs(c.peak_frequency_error) < 0.01, c.name
         assert abs(c.peak_error) < 0.10, c.name
-        # The surge resonance is narrower than the estimator resolves, so its RAO is inconclusive.
-        assert c.verdict != "fail" if c.name == "PtfmSurge" else c.passed, c.name
+        assert c.passed, c.name
     assert len(oc4_validation.files) == 6
 
 
@@ -251,7 +250,16 @@ def test_better_than_a_plain_model(oc4_validation, channel, plain):
     Surge is left out: a perfect model would have an RAO error of 4.5 % in these records.
     """
     found = next(c for c in oc4_validation.channels if c.name == channel)
-    assert found.rao_error < plain
+    assert found.rao_error < found.rao_error_smoothed < plain
+
+
+def test_the_scatter_of_one_seed_is_no_rao_error(oc4):
+    """In the waves of seed 1, the surge RAO is as accurate as in all six seeds: within 5 %."""
+    all_seeds = oc4.model.source.study.references[0]
+    reference = replace(all_seeds, files=all_seeds.files[:1], tolerance=0.05, tolerances=())
+    surge = fowtio.validate(oc4, reference, quadratic_drag=False).channels[0]
+    assert surge.rao_error < 0.05 < surge.rao_error_smoothed
+    assert surge.rao_verdict == "pass"
 
 
 def test_coherence_in_white_noise(oc4_validation):

@@ -8,11 +8,13 @@ from scipy.signal import lfilter
 
 from model.timeseries.errors import (
     amplitude_error,
+    amplitude_scatter,
     log_error,
     rao_error,
     relative_mean_error,
     seen_by_record,
 )
+from model.timeseries.estimation import estimate
 
 F = np.linspace(0.0, 0.25, 251)
 
@@ -65,3 +67,22 @@ def test_mean_errors_are_relative_to_what_is_large():
     assert relative_mean_error(
         [8.2, 0.01], np.array([8.0, 0.0]), np.array([2.0, 1.0])
     ) == pytest.approx([0.025, 0.01])
+
+
+@pytest.mark.parametrize("coherence", [0.5, 0.95])
+def test_a_perfect_model_exceeds_the_scatter_in_one_record_of_twenty(coherence):
+    """The model knows the coherent part of 1000 records of white noise, and the level of the rest.
+
+    Sampling allows 5 ± 1.4 %. The χ² distribution is approximate, hence twice as much.
+    """
+    random = np.random.default_rng(0)
+    waves = np.sqrt(coherence) * random.normal(size=2048)
+    records = waves[:, None] + np.sqrt(1 - coherence) * random.normal(size=(2048, 1000))
+    spectra = estimate([waves], [records], 1.0, 128.0)
+    model = spectra.input_spectrum[:, None] + 2 * (1 - coherence)
+    amplitudes = np.sqrt(model), np.sqrt(spectra.output_spectrum)
+    errors = amplitude_error(*amplitudes, spectra.frequency, (0.1, 0.2))
+    inside = (spectra.frequency >= 0.1) & (spectra.frequency <= 0.2)
+    true_coherence = spectra.input_spectrum[:, None] / model
+    scatter = amplitude_scatter(model[inside], true_coherence[inside], spectra.averages)
+    assert np.mean(errors > scatter) == pytest.approx(0.05, abs=0.028)

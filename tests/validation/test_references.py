@@ -13,7 +13,8 @@ import pytest
 import fowtio
 from fowtio.errors import FormatError, ModelError
 from fowtio.report.serialise import plain
-from fowtio.validation.criteria import Check, negligible
+from fowtio.study.references import Tolerance
+from fowtio.validation.criteria import Check, negligible, small_difference
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation, validate_study
@@ -137,6 +138,31 @@ def test_sway_is_negligible_beside_surge_but_heave_is_not():
     assert negligible(mean, std, 90.0) == expected
 
 
+@pytest.mark.parametrize("scale", [1, 1 / 50])
+def test_small_differences_scale_with_the_floater(scale):
+    """1 % of a quarter of the hub height, and of the mean plus 4 σ of the main component."""
+    mean = {"PtfmSurge": 0.3 * scale, "TwrBsMyt": 40.0, "TwrBsMxt": 5.0}
+    std = {"PtfmSurge": 0.2 * scale, "TwrBsMyt": 25.0, "TwrBsMxt": 1.0}
+    differences = [small_difference(name, mean, std, 90 * scale) for name in mean]
+    assert differences == pytest.approx([0.225 * scale, 1.4, 1.4])
+
+
+@pytest.mark.parametrize(
+    ("difference", "named", "verdict"),
+    [(0.09, "*", "not evaluated"), (0.5, "*", "fail"), (0.09, "PtfmSurge", "fail")],
+)
+def test_a_small_difference_of_means_does_not_fail(results, difference, named, verdict):
+    """A current of 0.2 m/s moves the floater by half a metre, so 9 cm exceed the tolerance."""
+    case = replace(results.cases[0], current=fowtio.Current(depth_independent=0.2, depth=200.0))
+    moved = fowtio.analyse(results.model, [case])
+    record = moved[0].time_series(2500.0, 0.5).to_pandas()[["PtfmSurge"]]
+    mean = moved[0].statistics.select(["PtfmSurge"]).mean[0]
+    reference = replace(SEA, tolerances=(Tolerance(channel=named, std=0.05),))
+    found = fowtio.validate(moved, reference, series=record - record.mean() + mean + difference)
+    assert found.channels[0].mean_error < -0.1
+    assert found.channels[0].mean_verdict == verdict
+
+
 def test_tables_of_raos_and_spectra_at_model_scale(results, tmp_path):
     """At 1:64, with a pitch RAO that is 25 % too large. The grid moves the model by under 0.1 %."""
     item, inside = results[0], (results[0].omega > 0.3) & (results[0].omega < 2)
@@ -150,8 +176,8 @@ def test_tables_of_raos_and_spectra_at_model_scale(results, tmp_path):
     table, reference = pd.DataFrame(columns)[inside], replace(SEA, scale=64)
     table.to_csv(tmp_path / "table.csv", index=False)
     found = fowtio.validate(results, reference, series=tmp_path / "table.csv")
-    assert [c.quantity for c in found.checks] == ["std", "rao", "std", "equivalent"]
-    assert [c.error for c in found.checks] == pytest.approx([-0.2, 0.2, 0, 0], abs=1e-3)
+    assert [c.quantity for c in found.checks] == ["rao", "std", "std", "equivalent"]
+    assert [c.error for c in found.checks] == pytest.approx([0.2, -0.2, 0, 0], abs=1e-3)
     document = validation_document(StudyValidation(assembly=results, comparisons=(found,)))
     assert (plain(document)["verdict"], len(list(document.drawings()))) == ("fail", 1)
     with pytest.raises(ModelError, match="FroudeScale"):

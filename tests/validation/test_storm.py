@@ -65,7 +65,7 @@ def test_a_storm_is_compared_with_quadratic_drag(storm):
         # the iteration ends at a relative change of 1e-4
         assert abs(channel.std_error_quadratic_drag) < 1e-4
         assert channel.rao_error_quadratic_drag < 1e-3
-        assert channel.rao_error_same_waves < 0.1
+        assert channel.rao_error < 0.1
 
 
 @pytest.mark.extended

@@ -12,6 +12,7 @@ from fowtio.formats.series.channels import ChannelName, find_channel
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.replay import transfer
+from model.dynamics.force import ConstantMatrices
 from model.environment.airy import wavenumber
 from model.timeseries.reconstruct import driven_by
 
@@ -91,12 +92,12 @@ def changed(series, channel, function):
     return replace(series, data=data)
 
 
-def compare(oc4, series, *, channels=(), discard=DISCARD, **tolerances):
+def compare(oc4, series, *, channels=(), discard=DISCARD, tolerance=0.02, **tolerances):
     reference = Reference(
         state="white_noise",
         files=(),
         discard=discard,
-        tolerance=0.02,
+        tolerance=tolerance,
         channels=channels,
         **tolerances,
     )
@@ -122,8 +123,8 @@ def test_the_model_agrees_with_itself(perfect):
         assert abs(c.std_error_same_waves) < 2e-3, c.name
         assert c.correlation_same_waves > 0.999, c.name
         # two records of five segments: sampling error
-        assert c.rao_error < 0.12
-        assert c.rao_error_same_waves < 0.01
+        assert c.rao_error_smoothed < 0.12
+        assert c.rao_error < 0.01
 
 
 def test_a_perfect_reference_passes(oc4, good):
@@ -132,6 +133,25 @@ def test_a_perfect_reference_passes(oc4, good):
     found = compare(oc4, good, tolerances=rows)
     assert {c.verdict for c in found.channels} == {"pass"}
     assert found.passed
+
+
+def test_a_shifted_resonance_fails_on_its_rao_by_default(oc4, good):
+    """A pitch stiffness of 1e8 N m/rad raises the frequency by 5 %, which σ hardly shows."""
+    spring = ConstantMatrices("spring", ["pitch"], stiffness=[[1e8]])
+    stiffer = fowtio.analyse(replace(oc4.model, forces=(spring,)), oc4.cases[:1])
+    found = compare(stiffer, good, tolerance=0.1)
+    _, heave, pitch, *_ = found.channels
+    assert (pitch.std_verdict, pitch.rao_verdict, heave.verdict) == ("pass", "fail", "pass")
+    assert found.verdict == "fail"
+
+
+def test_a_channel_that_passes_is_not_doubted(oc4, good):
+    """A delay of 1.5 s in one channel turns its phase, but changes none of its statistics."""
+    series = [changed(s, "TwrBsFxt", rolled(3)) for s in good]
+    for tolerance, verdict, hints in ((0.1, "pass", []), (1e-4, "inconclusive", ["TwrBsFxt"])):
+        found = compare(oc4, series, tolerance=tolerance)
+        assert found.channels[4].verdict == verdict
+        assert [f.subject for f in found.findings if f.severity == "hint"] == hints
 
 
 def test_too_little_response_is_seen(oc4, side):
@@ -207,6 +227,7 @@ def test_a_wrong_reference_is_named(oc4, good, channel, function, both, subject,
     found = compare(oc4, series)
     assert any(s == subject and words in text for s, text in errors(found)), errors(found)
     assert not found.passed
+    assert not any(c.passed for c in found.channels if c.name == subject)
 
 
 def test_a_missing_channel_is_named(oc4, good):
@@ -224,20 +245,23 @@ def test_a_missing_channel_is_named(oc4, good):
 
 
 @pytest.mark.filterwarnings("error::RuntimeWarning")
-@pytest.mark.parametrize(("seconds", "kind"), [(1000, "waves"), (420, "waves"), (60, "statistics")])
-def test_a_record_too_short_is_inconclusive(oc4, good, seconds, kind):
-    """Surge has a period of 110 s; with 3.5 of them there are spectra, below only statistics."""
+@pytest.mark.parametrize(
+    ("seconds", "kind", "tower"),
+    [(1000, "waves", "pass"), (420, "waves", "pass"), (60, "statistics", "inconclusive")],
+)
+def test_a_short_record_is_judged_by_channel(oc4, good, seconds, kind, tower):
+    """Surge is a narrow resonance of 110 s, whereas the tower moment follows all waves."""
     end = int((DISCARD + seconds) / STEP) + 1
-    found = compare(oc4, [replace(s, time=s.time[:end], data=s.data[:end]) for s in good])
-    assert any(f"too short: {seconds} s remain" in f.text for f in found.findings)
-    assert found.kind == kind
-    assert {c.verdict for c in found.channels} == {found.verdict} == {"inconclusive"}
-    assert not found.passed
+    series = [replace(s, time=s.time[:end], data=s.data[:end]) for s in good]
+    found = compare(oc4, series, tolerance=0.1)
+    verdicts = {c.name: c.verdict for c in found.channels}
+    assert (found.kind, found.verdict) == (kind, "inconclusive")
+    assert (verdicts["PtfmSurge"], verdicts["TwrBsMyt"]) == ("inconclusive", tower)
 
 
 def test_the_shortest_record_fails_with_a_gross_error(oc4, good):
     end, factor = (
-        int((DISCARD + 300) / STEP),
+        int((DISCARD + 150) / STEP),
         np.where(np.array(good[0].names) == "PtfmHeave", 10, 1),
     )
     found = compare(oc4, [replace(s, time=s.time[:end], data=s.data[:end] * factor) for s in good])
@@ -365,7 +389,7 @@ def test_without_a_wave_channel_there_is_no_replay(oc4, good, perfect):
     assert [(f.severity, f.subject) for f in found.findings] == [("limit", "Wave1Elev")]
 
 
-def test_the_prediction_is_that_of_analyse_and_comes_first(oc4, good):
+def test_the_prediction_is_that_of_analyse_and_follows_the_raos(oc4, good):
     """For a model changed in Python, with its own settings."""
     model, settings = oc4.model.scaled("mooring.length", 1.01), fowtio.Settings(duration=600.0)
     results = fowtio.analyse(model, oc4.cases[:1], settings)
@@ -374,5 +398,5 @@ def test_the_prediction_is_that_of_analyse_and_comes_first(oc4, good):
     for name in ("mean", "std", "equivalent", "maximum", "minimum"):
         predicted = [getattr(c.prediction, name) for c in found.channels]
         assert predicted == pytest.approx(getattr(expected, name))
-    assert found.tables[0].title.endswith("prediction")
+    assert [t.name for t in found.tables[:2]] == ["validation_rao", "validation_prediction"]
     assert found.replay.from_reference == ("the wave spectrum",)

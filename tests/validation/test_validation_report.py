@@ -148,7 +148,8 @@ def test_report_is_one_page_with_everything(written):
     assert "reference/decay_heave.outb" in page
     assert "fowtio validate oc4.fowt -o validation" in page
     assert len(re.findall(r"[0-9a-f]{64}", page)) > 30
-    overview = page.split('<div class="heat">')[1].split("</table>")[0]
+    raos, overview = (part.split("</table>")[0] for part in page.split('<div class="heat">')[1:3])
+    assert raos.count('title="pass; tolerance') == 13  # every channel in white noise
     assert overview.count('title="pass; tolerance') > 25
     assert 'title="fail' not in overview
     assert "Not modelled, with a small effect" in page

@@ -48,7 +48,6 @@ from fowtio.validation.openfast.input_files import (
 )
 from fowtio.validation.openfast.missing import active_controls, missing_files, require_coefficients
 from fowtio.validation.openfast.version5 import is_version_5, write_version_5
-from fowtio.validation.replay.record_checks import MIN_PERIODS
 from fowtio.validation.replay.transfer import slowest_period
 from model.dynamics.settings import Settings
 from model.environment.wind_grid import CLEARANCE
@@ -56,6 +55,7 @@ from model.values import differences
 
 TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs
 TOLERANCE = 0.1  # of standard deviations, in the table of references
+MIN_PERIODS = 20.0  # of a resonance with 8 % damping give ten independent values of its σ
 _ENDED = "terminated normally"
 
 
@@ -407,8 +407,8 @@ def _note_short_records(assembly: Assembly, cases: Sequence[LoadCase], duration:
     slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
     if duration < MIN_PERIODS * slowest:
         log.warning(
-            f"Records of {duration:.0f} s in total are too short for a pass: they need"
-            f" {MIN_PERIODS:.0f} periods of the slowest motion,"
+            f"Records of {duration:.0f} s in total are too short for the statistics of the slowest"
+            f" motion, which need at least {MIN_PERIODS:.0f} of its periods,"
             f" {np.ceil(MIN_PERIODS * slowest):.0f} s (--duration)."
         )
 

@@ -1,4 +1,4 @@
-"""Checks of the reference data: signs, units, time axes, wave channels, record lengths."""
+"""Checks of the reference data: signs, units, time axes, wave channels."""
 
 from __future__ import annotations
 
@@ -7,15 +7,16 @@ from collections.abc import Sequence
 import numpy as np
 from scipy.integrate import trapezoid
 
-from fowtio.formats.series.channels import ERROR, NOTE, WAVE, Finding
+from fowtio.formats.series.channels import ERROR, WAVE, Finding
 from fowtio.formats.series.record import file_name
-from fowtio.validation.reference.records import LIMIT, Records
+from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import TransferModel
 from model.environment.airy import wavenumber
 from model.interpolation import interpolate
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.statistics import Statistics
-from model.timeseries.estimation import FEWEST, Estimate, estimate
+from model.timeseries.errors import deviation_interval
+from model.timeseries.estimation import Estimate, estimate
 
 FACTORS = {
     180 / np.pi: "degrees taken for radians",
@@ -29,9 +30,11 @@ FACTORS = {
     3.28: "feet taken for metres",
     1 / 3.28: "metres taken for feet",
 }
-MIN_PERIODS = 20.0
+DOUBT = "hint"  # severity of a finding that may explain why a channel does not pass
 SHIFTS = np.arange(-400.0, 400.1, 0.2)  # s, of the time axis
 DISTANCES = np.arange(-300.0, 300.25, 0.5)  # m, of the wave channel along the waves
+RESOLVED = 0.8  # expected coherence below which the window distorts the phase and size of an RAO
+SEA_ERROR = 0.1  # allowed in wave height and period, or three standard errors if that is more
 BETTER = 0.03  # gain in agreement from which a shift counts
 
 
@@ -50,19 +53,6 @@ def check_records(
         ]
         findings += [*_sea(model, records), *_agreement(model, records, by_waves)]
     return tuple(dict.fromkeys(findings))
-
-
-def check_length(records: Records, slowest: float) -> tuple[Finding, ...]:
-    """Return a finding if all records together are too short for their slowest period [s]."""
-    total = sum(map(len, records.cut(records.channels))) * records.step - records.step
-    if records.duration >= FEWEST * slowest and total >= MIN_PERIODS * slowest:
-        return ()
-    text = (
-        f"too short: {records.duration:.0f} s remain, {records.duration / slowest:.1f} periods of"
-        f" the slowest mode ({slowest:.3g} s); {FEWEST:g} are needed in each record and"
-        f" {MIN_PERIODS:g} in total"
-    )
-    return (Finding(LIMIT, "record length", text),)
 
 
 def _repeated(records: Records) -> list[Finding]:
@@ -97,8 +87,10 @@ def _sea(model: TransferModel, records: Records) -> list[Finding]:
     expected, variance = trapezoid(spectrum, hertz), float(np.mean([w.var() for w in waves]))
     if expected <= 0 or variance <= 0:
         return []
+    duration = sum(map(len, waves)) * records.step
+    allowed = max(SEA_ERROR, float(deviation_interval(spectrum, model.spacing, duration, 0.997)))
     out = []
-    if abs(np.sqrt(variance / expected) - 1) > 0.1:
+    if abs(np.sqrt(variance / expected) - 1) > allowed:
         text = (
             f"the wave height differs: 4σ is {4 * np.sqrt(variance):.3g} m in the reference, "
             f"{4 * np.sqrt(expected):.3g} m in the load case"
@@ -114,7 +106,7 @@ def _sea(model: TransferModel, records: Records) -> list[Finding]:
         trapezoid(f * s, f) / trapezoid(s, f)
         for f, s in ((hertz, spectrum), (recorded.frequency, recorded.input_spectrum))
     )
-    if abs(record / state - 1) > 0.1:
+    if abs(record / state - 1) > allowed:
         text = (
             f"the wave period differs: the mean frequency is {record:.4g} Hz in the reference, "
             f"{state:.4g} Hz in the load case"
@@ -152,7 +144,7 @@ def _agreement(model: TransferModel, records: Records, by_waves: Sequence[str]) 
             out.append(_wrong_sign(name, reversed_in, len(usable), score[k]))
         elif score[k] < 0.5:
             text = f"its phase to the waves differs from the model's (correlation {score[k]:.2f})"
-            out.append(Finding(NOTE, name, text))
+            out.append(Finding(DOUBT, name, text))
         out += _size(name, float(size[k]))
         out += [
             Finding(
@@ -179,7 +171,7 @@ def _size(name: str, ratio: float) -> list[Finding]:
     reason = _factor(ratio, 0.15)
     text = f"{ratio:.3g} times the model's response to waves"
     text += f": {reason}" if reason else "; is it the same quantity?"
-    return [Finding(ERROR if reason else NOTE, name, text)]
+    return [Finding(ERROR if reason else DOUBT, name, text)]
 
 
 def _factor(ratio: float, tolerance: float) -> str:
@@ -210,10 +202,15 @@ class _Alignment:
         inside = (s > 1e-2 * s.max()) & (f >= model.band[0]) & (f <= model.frequency[-1])
         f, s, cross = f[inside], s[inside], spectra.cross_spectrum[inside]
         transfer = interpolate(f, model.frequency, model.to_wave[model.main_heading])
+        in_record = (np.abs(cross) ** 2 / s[:, None]).sum(axis=0)
+        coherence = np.nan_to_num(model.coherence[inside])
+        resolved = coherence >= np.minimum(RESOLVED, np.median(coherence, axis=0))
+        cross = cross * resolved
+        transfer = transfer * resolved
         coherent = (np.abs(cross) ** 2 / s[:, None]).sum(axis=0)
         expected = np.maximum((np.abs(transfer) ** 2 * s[:, None]).sum(axis=0), 1e-300)
         product = transfer.conj() * cross / np.sqrt(np.maximum(coherent * expected, 1e-300))
-        self.fraction = coherent / spectra.output_spectrum[inside].sum(axis=0)
+        self.fraction = in_record / spectra.output_spectrum[inside].sum(axis=0)
         self.size = np.sqrt(coherent / expected)
         hydro, scale = model.point.system.hydro, model.time_scale
         number = wavenumber(2 * np.pi * f, hydro.depth, hydro.gravity)

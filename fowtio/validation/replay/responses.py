@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 import numpy as np
+from scipy.fft import next_fast_len
 
 from fowtio.errors import ModelError
 from fowtio.progress import log
@@ -15,7 +16,7 @@ from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.rotor_wind import RotorWind
 from fowtio.validation.replay.closed_loop import OperationInRecord
 from fowtio.validation.replay.drift import whole, with_drift_of_records
-from fowtio.validation.replay.transfer import TransferModel
+from fowtio.validation.replay.transfer import MEMORY, TransferModel
 from model import fourier
 from model.hydro.convolution import convolved_radiation
 from model.hydro.slow_drift import force_in_record
@@ -29,6 +30,7 @@ from model.timeseries.reconstruct import driven_by
 
 THRUST_TOP = 0.2  # Hz: below the passing of the blades
 WORKERS = 2
+OTHER_STARTS = 8  # replays after other waves, which show the effect of the unknown initial state
 _THRUST_WIND = "the low-frequency rotor-effective wind speed, computed from thrust and hub motion"
 
 
@@ -50,12 +52,21 @@ class RecordsResponse:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class ModelRaos:
-    """RAOs (n, c) of the model through the window of the spectral estimate.
+    """RAOs (n, c) of the model.
 
-    `unsmoothed` is the magnitude without the window. The phase is in rad.
+    Attributes
+    ----------
+    magnitude : (n, c) array
+        Estimated like that of the reference, from the response to the recorded waves. Both then
+        have the same leakage and the same scatter due to these waves.
+    smoothed, unsmoothed : (n, c) array
+        The expected value of that estimate in any waves, and the magnitude without the window.
+    phase : (n, c) array
+        [rad]
     """
 
     magnitude: np.ndarray
+    smoothed: np.ndarray
     unsmoothed: np.ndarray
     phase: np.ndarray
     coherence: np.ndarray
@@ -91,6 +102,8 @@ class Replay:
     responses : dict of str to RecordsResponse
         "same_waves" of the linear model, "quadratic_drag", and "memory" with HydroDyn's radiation
         memory too.
+    other_starts : tuple of RecordsResponse
+        "same_waves" again, each with other waves before the records; only with `rao`.
     rotor_wind : list of (t,) arrays, or None
         Rotor-effective wind speed in each record [m/s].
     rotor_wind_source : str
@@ -109,6 +122,7 @@ class Replay:
     rao: ModelRaos | None = None
     series: list[np.ndarray] | None
     responses: dict[str, RecordsResponse] = field(default_factory=dict)
+    other_starts: tuple[RecordsResponse, ...] = ()
     rotor_wind: list[np.ndarray] | None = None
     rotor_wind_source: str = ""
 
@@ -116,18 +130,30 @@ class Replay:
 def replay_waves(model: TransferModel, records: Records, reference: Estimate) -> Replay:
     """Replay the records of one long-crested sea without wind."""
     model, drift = with_drift_of_records(model, records)
-    rao, unsmoothed = _rao(model)
+    smoothed, unsmoothed = _rao(model)
     frequency = reference.frequency
     # the waves before the cut still act after it
     waves = estimate(
         records.waves, [w[:, None] for w in records.waves], records.step, model.segment
     ).input_spectrum[:, None]
-    usable = (frequency >= model.band[0] / 3) & np.isfinite(rao).all(axis=1)
-    spectrum = np.where(usable[:, None], np.nan_to_num(rao) ** 2 * waves, 0.0)
+    usable = (frequency >= model.band[0] / 3) & np.isfinite(smoothed).all(axis=1)
+    spectrum = np.where(usable[:, None], np.nan_to_num(smoothed) ** 2 * waves, 0.0)
     outside_waves = (model.incoherent - model.incoherent_in_waves).sum(axis=0) * model.spacing
     to_wave = model.to_wave[model.main_heading]
     series = [_driven(w, to_wave, model, records) for w in records.waves]
-    linear = estimate(records.cut(records.waves), series, records.step, model.segment)
+    incoherent_rao = _incoherent_rao(model)
+
+    def response(linear: Sequence[np.ndarray]) -> RecordsResponse:
+        spectra = estimate(records.cut(records.waves), linear, records.step, model.segment)
+        return RecordsResponse(
+            std=np.hypot(spectra.std, model.std(model.incoherent)),
+            rao=np.hypot(spectra.energy_rao, incoherent_rao),
+        )
+
+    same_waves = response(series)
+    assert same_waves.rao is not None
+    random = np.random.default_rng(0)
+    other_starts = [_after_random_waves(model, records, random) for _ in range(OTHER_STARTS)]
     fine = (
         np.abs(to_wave) ** 2 * np.interp(model.frequency, frequency, waves[:, 0])[:, None]
         + model.incoherent
@@ -138,19 +164,19 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         statistics=_statistics(model, fine, mean, std, records.duration),
         from_reference=("the wave spectrum", *_drift_source(drift), *_mean_source(model, records)),
         rao=ModelRaos(
-            magnitude=rao, unsmoothed=unsmoothed, phase=_phase(model), coherence=_coherence(model)
+            magnitude=same_waves.rao,
+            smoothed=smoothed,
+            unsmoothed=unsmoothed,
+            phase=_phase(model),
+            coherence=model.coherence,
         ),
         spectrum=spectrum,
         spectrum_unsmoothed=np.nan_to_num(unsmoothed) ** 2 * waves,
         wave_spectrum=spectrum,
         fine_spectrum=fine,
         series=[a + b for a, b in zip(series, drift, strict=True)],
-        responses={
-            "same_waves": RecordsResponse(
-                std=np.hypot(linear.std, model.std(model.incoherent)),
-                rao=np.hypot(linear.energy_rao, _incoherent_rao(model)),
-            )
-        },
+        responses={"same_waves": same_waves},
+        other_starts=tuple(map(response, other_starts)),
     )
 
 
@@ -404,18 +430,6 @@ def _incoherent_rao(model: TransferModel) -> np.ndarray:
         return np.sqrt(model.through_window(model.incoherent_in_waves) / waves)
 
 
-def _coherence(model: TransferModel) -> np.ndarray:
-    """Coherence (n, c) with the waves of the main heading through the window.
-
-    It is below one where drag answers incoherently, and where the phase turns within the window.
-    """
-    waves, transfer = model.waves[model.main_heading][:, None], model.to_wave[model.main_heading]
-    power = np.abs(transfer) ** 2 * waves + model.incoherent_in_waves
-    cross, power, waves = map(model.through_window, (transfer * waves, power, waves))
-    with np.errstate(divide="ignore", invalid="ignore"):
-        return np.abs(cross) ** 2 / (power * waves)
-
-
 def _phase(model: TransferModel) -> np.ndarray:
     return np.angle(model.at_estimate(model.to_wave[model.main_heading]))
 
@@ -423,6 +437,22 @@ def _phase(model: TransferModel) -> np.ndarray:
 def _driven(record: np.ndarray, transfer: np.ndarray, model: TransferModel, records: Records):
     """Channels (t, c) for a whole periodic record, after the transient."""
     return whole(driven_by(record[:-1], records.step, transfer, model.frequency), records)
+
+
+def _after_random_waves(
+    model: TransferModel, records: Records, random: np.random.Generator
+) -> list[np.ndarray]:
+    """Channels (t, c) of each record if random waves of the load case precede it."""
+    step, heading = records.step, model.main_heading
+    colour = np.sqrt(model.waves[heading] / (2 * step))[:, None]  # of noise with unit variance
+    series = []
+    for waves in records.waves:
+        count = next_fast_len(len(waves) + round(MEMORY * model.time_scale / step), real=True)
+        elevation = driven_by(random.normal(size=count), step, colour, model.frequency)[:, 0]
+        elevation[: len(waves)] = waves  # the series is periodic, so its end precedes the record
+        response = driven_by(elevation, step, model.to_wave[heading], model.frequency)
+        series.append(response[records.start : len(waves)])
+    return series
 
 
 def _recorded_waves(model: TransferModel, reference: Estimate) -> np.ndarray:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 from typing import Any
 
 import numpy as np
@@ -31,7 +32,8 @@ from model.timeseries.estimation import smooth_like_welch
 
 POINTS = 1500  # frequencies at which the model is solved
 EXCITED = 0.01  # of the peak of the wave spectrum; below it, slow drift would dominate an RAO
-PER_WINDOW = 10  # uniform frequencies per frequency of the estimate
+PER_WINDOW = 10  # uniform frequencies per frequency of the estimate, at least
+MEMORY = 5000.0  # s; their spacing resolves a free decay of this length, whatever the segments
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -129,6 +131,19 @@ class TransferModel:
         """Incoherent spectra (k, c) where the waves have energy, else zero."""
         waves = self.waves[self.main_heading]
         return self.incoherent * (waves > EXCITED * waves.max())[:, None]
+
+    @cached_property
+    def coherence(self) -> np.ndarray:
+        """Coherence (n, c) with the waves of the main heading through the window.
+
+        It is below one where drag answers incoherently, and where the phase turns within the
+        window.
+        """
+        waves, transfer = self.waves[self.main_heading][:, None], self.to_wave[self.main_heading]
+        power = np.abs(transfer) ** 2 * waves + self.incoherent_in_waves
+        cross, power, waves = map(self.through_window, (transfer * waves, power, waves))
+        with np.errstate(divide="ignore", invalid="ignore"):
+            return np.abs(cross) ** 2 / (power * waves)
 
     @property
     def resonances(self) -> np.ndarray:
@@ -241,7 +256,7 @@ def transfer_model(
     result = prediction
     if prediction.rotor is None:
         result = solve_again(result, frequencies=(), frequency_high=nyquist, frequency_count=POINTS)
-    spacing = 1 / (PER_WINDOW * segment)
+    spacing = 1 / max(PER_WINDOW * segment, MEMORY * time_scale(prediction.model))
     frequency = np.arange(1, round(nyquist / spacing) + 1) * spacing
     omega = 2 * np.pi * frequency
     wind = result.response.excitation.wind_spectrum[:, None] * 2 * np.pi
