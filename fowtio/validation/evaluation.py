@@ -30,7 +30,7 @@ from model.loads.statistics import ESTIMATES, Statistics
 from model.timeseries.errors import deviation_interval, seen_by_record
 from model.timeseries.sampling import half_width, ratio
 
-BATCHES = 6  # of a record, for the interval of its mean: each has 3 or more slow periods
+BATCHES = 6  # of a record, for the interval of its mean
 TOO_SHORT = "the records are too short for this quantity"
 
 

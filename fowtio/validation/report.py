@@ -43,7 +43,10 @@ from fowtio.validation.study import StudyValidation
 MEANING = {
     "verdict": "pass, fail or inconclusive: the worst of the checks of all validation cases",
     "passed": "true for pass, false for fail, otherwise null",
-    "rao_error": "error of the RAO magnitudes, both estimated in the recorded waves",
+    "rao_error": (
+        "error of the RAO magnitudes, both estimated in the recorded waves; in turbulence or"
+        " several wave headings, that of the roots of the spectra, which is not evaluated"
+    ),
     "prediction": "the result of fowtio run",
     "replay": (
         "the model with the inputs that replay_takes_from_reference lists; std_error, mean_error"
