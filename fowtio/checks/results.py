@@ -74,7 +74,7 @@ def _more_damping(point: OperatingPoint, mode: str) -> str:
         cause = "the linearisation"
     else:
         cause = "the rotor table, if there is wind"
-    return f"Check AddBLin and the drag in HydroDyn's file, and {cause}."
+    return f"Check the drag and damping of the hull (members, AddBQuad, AddBLin), and {cause}."
 
 
 def require_stable(point: OperatingPoint, response: Response, case_name: str) -> None:

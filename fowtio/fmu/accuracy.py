@@ -36,7 +36,7 @@ from fowtio.fmu.tables import SEA_TOP
 from fowtio.linear.check import UNDAMPED, beside_resonances, undamped_frequencies
 from fowtio.linear.fit import SolvedCase
 from fowtio.linear.waves import separation
-from fowtio.report.quantities import at_rest, display_unit, worth_drawing
+from fowtio.report.quantities import SECONDARY, at_rest, display_unit, main_component, worth_drawing
 from model.dynamics.dofs import reindex, unit_platform_forces
 from model.frequencies import integration_weights
 from model.interpolation import interpolate
@@ -198,10 +198,12 @@ def _at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterator[Chann
 def compared_channels(names: Sequence[str], units: Sequence[str], std: np.ndarray) -> list[int]:
     """Return the channels whose σ (c,) is neither negligible beside others nor zero in tables."""
     shown = [display_unit(unit) for unit in units]
+    by_name = dict(zip(names, std, strict=True))
     return [
         c
         for c in worth_drawing(names, units, std)
         if not at_rest(std[c] * shown[c][1], shown[c][0])
+        and std[c] > SECONDARY * main_component(names[c], by_name)
     ]
 
 

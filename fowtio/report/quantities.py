@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
 import numpy as np
@@ -72,6 +72,15 @@ WORST_DIRECTION = (
     " direction."
 )
 _AT_REST = {"m": 5e-4, "deg": 5e-4, "kN": 5e-2, "MN m": 5e-4, "m/s²": 5e-5, "rpm": 5e-3}
+SECONDARY = 0.1  # of the main component; a component that small adds 0.5 % to the resultant
+_VECTORS = (
+    ("PtfmSurge", "PtfmSway"),
+    ("PtfmRoll", "PtfmPitch", "PtfmYaw"),
+    ("TTDspFA", "TTDspSS"),
+    ("NcIMUTAxs", "NcIMUTAys"),
+    ("TwrBsFxt", "TwrBsFyt"),
+    ("TwrBsMxt", "TwrBsMyt", "TwrBsMzt"),
+)
 _NEGLIGIBLE = 0.02  # of the largest channel of its kind
 _TENSION = re.compile(r"T\[(\d+)\]")
 _ANCHOR_TENSION = re.compile(r"T_a\[(\d+)\]")
@@ -167,6 +176,12 @@ def unique_labels(paths: Sequence[str | Path]) -> list[str]:
 def at_rest(std: float, unit: str) -> bool:
     """Return whether a standard deviation in its engineering unit rounds to zero in tables."""
     return abs(std) < _AT_REST.get(unit, 0.0)
+
+
+def main_component(name: str, values: Mapping[str, float]) -> float:
+    """Return the largest value among the components of the vector that a channel belongs to."""
+    vector = next((v for v in _VECTORS if name in v), (name,))
+    return max(values[component] for component in vector if component in values)
 
 
 def worth_drawing(names: Sequence[str], units: Sequence[str], size: ArrayLike) -> list[int]:

@@ -24,6 +24,7 @@ GROSS_ERROR = 15.0  # per cent; a larger error should come with a warning
 STATISTICS = (*TOLERANCES, "maximum", "minimum")
 HOLDS, FAILS, MISSING = "holds", "fails", "missing"
 STUDY = "study.fowt"
+WITHOUT_DECK = "files.fowt"  # beside a STUDY, whose floater and references it shares
 _RESOLUTION = 1e-5  # of |mean| + 1 in SI units; a smaller σ is rounding in single precision
 _NOISE = 0.2  # per cent of a statistic; allows for rounding in iterations on other processors
 
@@ -52,17 +53,19 @@ class CaseScore:
 
 
 def find_studies(folder: Path) -> dict[str, Study]:
-    """Return the studies NAME/study.fowt and NAME.fowt of a folder; raise ModelError for none."""
+    """Return the studies of a folder and of its subfolders; raise ModelError for none."""
     files = [*folder.glob(f"*/{STUDY}"), *folder.glob("*.fowt")]
     if not files:
         raise ModelError(f"{folder}: expected study files (.fowt), or subfolders with {STUDY}")
     named = {f.resolve().parent.name if f.name == STUDY else f.stem: f for f in files}
+    named |= {f"{f.parent.name}_files": f for f in folder.glob(f"*/{WITHOUT_DECK}")}
     return {name: load(named[name]) for name in sorted(named)}
 
 
 def score_study(name: str, study: Study) -> list[CaseScore]:
     """Analyse a study as `fowtio run` does, and score each of its load cases."""
-    references = [read_reference(study, case) for case in study.states]
+    simulated = load(study.path.with_name(STUDY)) if study.path.name == WITHOUT_DECK else study
+    references = [read_reference(simulated, case) for case in study.states]
     try:
         results = run_study(study)
         solved = {item.case.name: item for item in results.loads}

@@ -9,6 +9,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS
+from fowtio.report.quantities import SECONDARY, main_component
 from model.describe import reported
 from model.timeseries.errors import relative_mean_error
 
@@ -17,20 +18,11 @@ RAO = "rao"
 PREDICTION = "prediction"
 REPLAY = "replay"
 DECAY = "decay"
-SECONDARY = 0.1  # of the main component; a component that small adds 0.5 % to the resultant
 SMALL_MEAN = 0.25  # of σ; such a mean is 7 % of the expected one-hour extreme
 RESOLUTION = 1e-3  # of σ over the mean, and of the blade pitch [rad]
 SMALL_DIFFERENCE = 0.01  # of the range of a channel; a design margin is ten times as large
 EXTREME = 4.0  # σ, the largest deviation of a Gaussian response in three hours
 WIDEST = 0.3  # uncertainty that still allows a pass: that of σ from ten independent values
-_VECTORS = (
-    ("PtfmSurge", "PtfmSway"),
-    ("PtfmRoll", "PtfmPitch", "PtfmYaw"),
-    ("TTDspFA", "TTDspSS"),
-    ("NcIMUTAxs", "NcIMUTAys"),
-    ("TwrBsFxt", "TwrBsFyt"),
-    ("TwrBsMxt", "TwrBsMyt", "TwrBsMzt"),
-)
 _LABELS = {"std": "σ", "equivalent": "DEL", "rao": "RAO", "same_waves": "σ with quadratic drag"}
 
 
@@ -121,12 +113,14 @@ def negligible(
     """
     small = set()
     for name in std:
-        main_std = _main(name, std)
+        main_std = main_component(name, std)
         level = 1.0 if name == "BldPitch1" else mean[name]  # the mean pitch is 0 below rated
         if std[name] <= max(secondary * main_std, RESOLUTION * level):
             small.add((name, "std"))
         smallest = small_difference(name, mean, std, hub_height)
-        if mean[name] <= max(secondary * _main(name, mean), SMALL_MEAN * main_std, smallest):
+        if mean[name] <= max(
+            secondary * main_component(name, mean), SMALL_MEAN * main_std, smallest
+        ):
             small.add((name, "mean"))
     return small
 
@@ -145,11 +139,5 @@ def small_difference(
         "PtfmHeave": hub_height / 10,
         **dict.fromkeys(("PtfmRoll", "PtfmPitch", "PtfmYaw", "BldPitch1"), 0.1),  # rad
     }
-    extreme = _main(name, mean) + EXTREME * _main(name, std)
+    extreme = main_component(name, mean) + EXTREME * main_component(name, std)
     return SMALL_DIFFERENCE * max(extreme, design_range.get(name, 0.0))
-
-
-def _main(name: str, values: Mapping[str, float]) -> float:
-    """The largest component of the vector that a channel belongs to."""
-    vector = next((v for v in _VECTORS if name in v), (name,))
-    return max(values[component] for component in vector if component in values)

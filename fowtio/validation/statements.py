@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from textwrap import shorten
 
 from fowtio.alerts import INCONCLUSIVE, VERDICTS, Verdict, counted
+from fowtio.report.quantities import SECONDARY
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
 from fowtio.validation.criteria import (
     DECAY,
@@ -14,7 +15,6 @@ from fowtio.validation.criteria import (
     PREDICTION,
     RAO,
     RESOLUTION,
-    SECONDARY,
     SMALL_DIFFERENCE,
     WIDEST,
     largest,

@@ -126,20 +126,18 @@ class FreeRotor:
         # The axial wind changes as the hub moves along the shaft, and as the shaft tilts.
         by_axial_wind = by_wind / hub.axis[0]
         facing = rotor.wind_speed * hub.axis @ skew([1.0, 0.0, 0.0]) @ hub.rotation
+        reaction = torque_ratio * hub.torque_row
         turbine = replace(
             turbine,
             damping=turbine.damping - np.outer(by_axial_wind, hub.thrust_row),
             stiffness=turbine.stiffness + np.outer(by_axial_wind, facing),
-            force=turbine.force - rotor.thrust * hub.thrust_row,
+            force=turbine.force - rotor.thrust * hub.thrust_row - self.generator_torque * reaction,
             wind_force=turbine.wind_force - by_wind,
             controls=None,
         )
-        reaction = torque_ratio * hub.torque_row
-        turbine = replace(turbine, force=turbine.force - self.generator_torque * reaction)
         signals = {"generator_torque": self.generator_torque, "rotor_thrust": rotor.thrust}
-        loaded = with_idle_dofs(
-            turbine, ROTOR_SIGNALS, [signals.get(s, 0.0) for s in ROTOR_SIGNALS]
-        )
+        means = [signals.get(name, 0.0) for name in ROTOR_SIGNALS]
+        loaded = with_idle_dofs(turbine, ROTOR_SIGNALS, means)
         stiffness, q = np.array(loaded.stiffness), len(turbine.dofs)
         stiffness[:q, loaded.dofs.index("rotor_thrust")] = -on_blades
         stiffness[:q, loaded.dofs.index("generator_torque")] = reaction - by_torque
@@ -162,6 +160,7 @@ class FreeRotor:
             stiffness=left @ turbine.stiffness,
             force=left @ turbine.force,
             wind_force=left @ turbine.wind_force,
+            gradient_force=turbine.gradient_force @ left.T,
         )
         others = tuple(dof for dof in turbine.dofs if dof != GENERATOR)
         return free.with_dofs(others), np.delete(left @ self.by_torque, k)

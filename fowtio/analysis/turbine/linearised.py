@@ -17,6 +17,7 @@ import numpy as np
 from fowtio.alerts import Alert
 from fowtio.analysis.turbine.lin_files import FAST7, LinFiles, record_alerts
 from fowtio.analysis.turbine.structure import CONTENTS, Below, KnownTurbine, possible_masses
+from fowtio.analysis.turbine.turbulence import with_gradients
 from fowtio.analysis.turbine_point import TurbinePoint
 from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass
 from model.dynamics.dofs import platform_rotation, reindex
@@ -475,6 +476,8 @@ class LinearisedTurbine:
         if self.by_blades and files.wind_speed:
             turbine = self._with_blade_inputs(turbine)
         turbine = replace(mounted(turbine, self._to_still_water), frame=Frame())
+        if files.wind_speed:  # before the blade modes are condensed, since they respond to these
+            turbine = with_gradients(turbine, self._known.structure, files.wind_speed)[0]
         # Without a spring, a degree of freedom above the tower cannot be condensed statically.
         soft = np.diag(turbine.stiffness) < SLOWEST_HELD**2 * np.diag(turbine.mass)
         kept = (*PLATFORM_DOFS, *TOWER_MODES, GENERATOR)

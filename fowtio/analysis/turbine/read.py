@@ -22,7 +22,6 @@ from fowtio.analysis.turbine.lin_files import LinFiles, deck_beside
 from fowtio.analysis.turbine.linearised import Candidates, LinearisedTurbine
 from fowtio.analysis.turbine.structure import KnownTurbine, tower_alerts
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
-from fowtio.analysis.turbine.turbulence import with_gradients
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.deck.aerodyn import read_aerodynamics, read_dynamic_inflow
 from fowtio.deck.deck import Deck, read_deck
@@ -34,7 +33,7 @@ from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.study.case import ALL_DOFS, Study
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import spinning_inertia
-from model.dynamics.dofs import reindex
+from model.aeroelastic.kinematics import ROTOR_DOFS
 from model.linearisation.rotor import FreeRotor
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
@@ -69,9 +68,7 @@ def with_turbine(
         elastic = (dof for dof in deck.elastodyn.rotor_dofs if dof in model.structure.rotor_dofs)
         model = replace(model, dofs=(*deck.elastodyn.dofs, *elastic))
     elif deck is None and study.dofs is None and points:
-        # Flexible blades filter the loads at the blade-passing frequency, so they are kept.
-        common = (d for d in points[0].matrices.dofs if all(d in p.matrices.dofs for p in points))
-        model = replace(model, dofs=tuple(dict.fromkeys((*model.dofs, *common))))
+        model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, points)))
     if controller is None:
         if deck is not None and deck.aerodynamics and not tabulated:
             notes.append("the turbine cannot operate in wind; see fowtio init --deck")
@@ -87,7 +84,8 @@ def with_turbine(
         control_step=_control_step(deck) if deck else ControlledTurbine.control_step,
     )
     if model.aerodynamics is None and rotors:
-        remainders = [_remainder(*pair, ratio) for pair in zip(in_loop, rotors, strict=True)]
+        pairs = zip(in_loop, rotors, strict=True)
+        remainders = [replace(point, matrices=rotor.remainder(ratio)) for point, rotor in pairs]
         controlled = replace(controlled, remainder=TabulatedTurbine.of(model, remainders))
     else:
         notes += [note for point in in_loop for note in point.notes if isinstance(note, Alert)]
@@ -158,12 +156,11 @@ def _candidates(
     return Candidates(turbine, partial(subtracted_parts, made_by), certain=True), notes
 
 
-def _remainder(point: TurbinePoint, rotor: FreeRotor, torque_ratio: float) -> TurbinePoint:
-    """Return a linearised turbine without the thrust and torque that the closed loop supplies."""
-    sampled = with_gradients(point.matrices, rotor.structure, point.matrices.wind_speed)[0]
-    remainder = rotor.remainder(torque_ratio)
-    gradients = reindex(sampled.gradient_force, sampled.dofs, remainder.dofs)
-    return replace(point, matrices=replace(remainder, gradient_force=gradients))
+def _common_rotor_dofs(model: Model, points: Sequence[TurbinePoint]) -> list[str]:
+    """Return those of all linearisations; flexible blades filter the blade-passing loads."""
+    # The parked turbine comes from the structure, unless that is only an equivalent one.
+    possible = ROTOR_DOFS if model.equivalent_structure else model.structure.rotor_dofs
+    return [dof for dof in possible if all(dof in point.matrices.dofs for point in points)]
 
 
 def _drivetrain(study: Study, rotors: Sequence[FreeRotor]) -> Drivetrain:
