@@ -13,7 +13,8 @@ from fowtio.alerts import Alert
 from fowtio.analysis.model import Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.parked import ParkedTurbine
-from fowtio.analysis.turbine.turbulence import in_turbulence, with_gradients
+from fowtio.analysis.turbine.tabulated import TabulatedTurbine
+from fowtio.analysis.turbine.turbulence import in_turbulence, with_gradients, with_yaw_error
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
 from fowtio.cache import content_key, kept
@@ -196,7 +197,7 @@ class OperatingPoint:
             return wind
         linearised = reindex(self.turbine.point, self.turbine.dofs, system.dofs)
         factor = system.rotor.nacelle.axial_wind(system.dofs, self.mean.offset - linearised)
-        return replace(wind, speed=factor * wind.speed, wind_factor=factor)
+        return replace(wind, speed=factor * wind.speed, wind_factor=factor * wind.wind_factor)
 
     def excitation(
         self, omega: np.ndarray, seas: Sequence[SeaState], headings: Sequence[float] | None = None
@@ -252,6 +253,14 @@ def turbine_model(model: Model, operation: Operation) -> TurbineModel | None:
     speed, covering = operation.wind_speed, [t for t in candidates if t.covers(operation)]
     exact = (t for t in covering if any(abs(s - speed) < SAME_SPEED for s in t.wind_speeds))
     return next(exact, covering[-1]) if covering else None
+
+
+def turbine_table(model: Model, operation: Operation) -> TabulatedTurbine | None:
+    """Return the matrices that give the turbine, in open or closed loop; None without any."""
+    turbine = turbine_model(model, operation)
+    if isinstance(turbine, ControlledTurbine):
+        return turbine.remainder
+    return turbine if isinstance(turbine, TabulatedTurbine) else None
 
 
 def is_aeroelastic(model: Model, operation: Operation) -> bool:
@@ -471,9 +480,12 @@ def _mounted(
 ) -> TurbinePoint:
     """Return upright matrices in the platform's frame, with their sampling of the wind."""
     structure, controlled = _structure(model, operation, point), point.controlled
-    if operation.parked is None:
+    turbine, heading = point.matrices, operation.wind_heading
+    if operation.parked is None and operation.wind_speed > 0:
         point = in_turbulence(model, point, wind)
-    turbine, frame = point.matrices, structure.frame(operation.wind_heading)
+        turbine = with_yaw_error(point.matrices, operation.yaw_error)
+        heading -= operation.yaw_error
+    frame = structure.frame(heading)
     if operation.wind_speed > 0:
         turbine, rotor = with_gradients(turbine, structure, operation.wind_speed)
         if controlled is not None and isinstance(rotor, RotorSensitivity):
@@ -510,7 +522,7 @@ def _system(model: Model, operation: Operation, point: TurbinePoint) -> System:
     if model.closed_loop:  # the same channels in all load cases
         idle = [name for name in ROTOR_SIGNALS if name not in turbine.dofs]
         turbine = with_idle_dofs(turbine, idle, np.zeros(len(idle)))
-    moving = tuple(damper_contributions(model.dampers, structure, operation.wind_heading))
+    moving = tuple(damper_contributions(model.dampers, structure, turbine.frame.heading))
     dampers = [damper.matrices for damper in moving]
     parts = [
         turbine_contribution(turbine),

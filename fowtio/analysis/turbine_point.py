@@ -77,6 +77,8 @@ class TurbinePoint:
         Assumptions that were made.
     subtracted_parts : tuple of Contribution
         Terms that were subtracted from a linearisation to leave the turbine alone.
+    shear : float
+        Exponent of the wind shear in linearisation files, zero if they do not state it.
     controlled : ControlledPoint or None
         None unless the rotor is in closed loop.
     """
@@ -84,6 +86,7 @@ class TurbinePoint:
     matrices: TurbineMatrices
     notes: tuple[str | Alert, ...] = ()
     subtracted_parts: tuple[ConstantMatrices, ...] = ()
+    shear: float = 0.0
     controlled: ControlledPoint | None = None
     aeroelastic: AeroelasticTurbine | None = None
     displaced: Callable[[Mapping[str, float]], TurbinePoint] | None = None

@@ -6,9 +6,8 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.model import Model, Source
-from fowtio.analysis.operating_point import is_aeroelastic, turbine_model
+from fowtio.analysis.operating_point import is_aeroelastic, turbine_model, turbine_table
 from fowtio.analysis.turbine.controlled import ControlledTurbine
-from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.deck.account.entries import UNKNOWN, UNREAD, Entry
 from fowtio.deck.account.rules import NO_EFFECT, NOT_MODELLED, PARTS, ROTOR_MODES, USED
 from fowtio.study.case import ALL_DOFS
@@ -97,7 +96,7 @@ def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
     study, turbine = source.study, turbine_model(model, case.operation)
     own = case.name == "deck" and any(case.name == known.name for known in source.load_cases)
     waves = any(sea.kind != "still" for sea in case.seas)
-    structure = not isinstance(turbine, TabulatedTurbine)
+    structure = turbine_table(model, case.operation) is None
     wind = structure and case.wind_speed > 0
     operation = isinstance(turbine, ControlledTurbine)
     rotor = operation and source.original.closed_loop

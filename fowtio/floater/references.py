@@ -303,6 +303,7 @@ _EXAMPLES = {  # the files of each bundled example
         "aqwa",
         "reference/wn7_*",
     ),
+    "oc3_fast7": ("fast7/without_water", "input/hydro", "input/MAP.dat", "reference"),
 }
 
 
@@ -321,7 +322,7 @@ def start_study(
         New or empty, except for a study of a deck.
     name : str
         "oc4", the bundled example with its linearisations; "oc4_files", the same without a
-        deck; or one of REFERENCES.
+        deck; "oc3_fast7", a spar from FAST v7 files; or one of REFERENCES.
     hydro : path, optional
         Coefficients to put into a reference study: file, folder or stem.
     deck : path, optional
@@ -366,7 +367,8 @@ def start_study(
 
 def _copy_example(name: str, folder: Path) -> Path:
     """Copy a bundled example into a folder and return its study file."""
-    source, study = case_folder("oc4_deepcwind"), folder / f"{name}.fowt"
+    source = case_folder("oc3_spar" if name.startswith("oc3") else "oc4_deepcwind")
+    study = folder / f"{name}.fowt"
     for path in (p for pattern in (*_EXAMPLES[name], study.name) for p in source.glob(pattern)):
         copy_path(path, folder / path.relative_to(source))
     if not any(folder.glob("reference/*")):  # an installed package has no time series

@@ -114,7 +114,7 @@ class FreeRotor:
         hub are left to the closed loop, both their means and their changes.
         """
         rotor = self.derivatives(torque_ratio)
-        turbine, by_torque = self._without_generator()
+        turbine, (by_pitch, by_torque) = self._without_generator()
         hub = heeled_rotor_frame(self.structure, turbine.dofs, turbine.point)
         # A change of the thrust is spread over the blades as that of a gust is. They deflect and
         # change it in turn, which the closed loop has already included.
@@ -122,7 +122,8 @@ class FreeRotor:
         on_blades = turbine.wind_force * flexible / rotor.thrust_wind
         passed_on = condense(replace(turbine, wind_force=on_blades), PLATFORM_DOFS + TOWER_MODES)
         on_blades -= reindex(passed_on.wind_force, passed_on.dofs, turbine.dofs)
-        by_wind = rotor.thrust_wind * (hub.thrust_row + on_blades)
+        by_thrust = hub.thrust_row + on_blades
+        by_wind = rotor.thrust_wind * by_thrust
         # The axial wind changes as the hub moves along the shaft, and as the shaft tilts.
         by_axial_wind = by_wind / hub.axis[0]
         facing = rotor.wind_speed * hub.axis @ skew([1.0, 0.0, 0.0]) @ hub.rotation
@@ -135,17 +136,23 @@ class FreeRotor:
             wind_force=turbine.wind_force - by_wind,
             controls=None,
         )
-        signals = {"generator_torque": self.generator_torque, "rotor_thrust": rotor.thrust}
+        signals = {
+            "blade_pitch": rotor.pitch,
+            "generator_torque": self.generator_torque,
+            "rotor_thrust": rotor.thrust,
+        }
         means = [signals.get(name, 0.0) for name in ROTOR_SIGNALS]
         loaded = with_idle_dofs(turbine, ROTOR_SIGNALS, means)
         stiffness, q = np.array(loaded.stiffness), len(turbine.dofs)
+        stiffness[:q, loaded.dofs.index("blade_pitch")] = rotor.thrust_pitch * by_thrust - by_pitch
         stiffness[:q, loaded.dofs.index("rotor_thrust")] = -on_blades
         stiffness[:q, loaded.dofs.index("generator_torque")] = reaction - by_torque
         return replace(loaded, stiffness=stiffness)
 
     def _without_generator(self) -> tuple[TurbineMatrices, NDArray]:
-        """Return the equations at constant angular momentum about the shaft, and `by_torque`.
+        """Return the equations at constant angular momentum about the shaft, and the controls.
 
+        Those are the generalised forces (2, q - 1) per unit of blade pitch and generator torque.
         The generator then turns against the roll of the nacelle and the vibration of the rotor, and
         an unbalanced torque only accelerates the rotor.
         """
@@ -163,7 +170,9 @@ class FreeRotor:
             gradient_force=turbine.gradient_force @ left.T,
         )
         others = tuple(dof for dof in turbine.dofs if dof != GENERATOR)
-        return free.with_dofs(others), np.delete(left @ self.by_torque, k)
+        assert turbine.controls is not None
+        controls = np.stack([turbine.controls.force[0], self.by_torque]) @ left.T
+        return free.with_dofs(others), np.delete(controls, k, axis=1)
 
 
 def performance_through(

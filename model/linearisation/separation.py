@@ -14,6 +14,7 @@ All arrays begin with the six platform motions, in fixed axes about the platform
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
 
@@ -27,12 +28,12 @@ from model.linearisation.equivalent import rigid_body_basis
 from model.linearisation.load_inputs import KILO, TOWER_BASE_LOADS
 from model.structure.turbine import TurbineMatrices, TurbineStructure
 
-# Aerodynamic loads as a fraction of the largest load in a column of the derivatives. They turn with
-# the bending tower, and change with heave in sheared wind; a horizontal shift has only noise.
-_AERODYNAMIC_SHARE = 0.01
-_NOISE = 0.002
-_SINGLE_PRECISION = 1e-5  # its noise in a stiffness, relative to the turbine's weight per metre
-_VERTICAL_NOISE = 3e-4  # heave is hardly coupled, so it gives the weight within four digits
+# Standard errors of the loads that a turbine's inertia is expected to explain
+_RELATIVE_ERROR = 0.002  # of any derivative, by its finite step
+_BENDING_ERROR = 0.01  # the aerodynamic loads turn with the tower top
+_NOISE = 2e-5  # of the turbine's weight per metre, in single precision
+_SHEAR = 0.2 * 1.225 / 2  # a shear exponent times half the air density: thrust changes with heave
+_VERTICAL_SHARE = 0.2  # of an aerodynamic load, by shaft tilt and heel
 _MASS_UNCERTAINTY = 0.1  # of a mass matrix that comes from another source than the files
 
 
@@ -145,12 +146,8 @@ class Separation:
         r = len(self._scale)
         basis = self._mass_basis()
         sensitivities, residuals = [], []
-        for column, rows, expected, share in self._conditions():
+        for column, rows, expected, error in self._conditions():
             acceleration = self.files.accelerations[:r, column]
-            force = self.mass[:r] @ self.files.accelerations[:, column]
-            error = share * np.linalg.norm(force / self._scale)
-            if column < 2:  # soft moorings cause small accelerations
-                error += _SINGLE_PRECISION * self.structure.gravity * self._scale[0]
             error += self.files.rounding * np.linalg.norm(acceleration * self._scale)
             weighted = rows / (error * np.linalg.norm(rows * self._scale, axis=1, keepdims=True))
             sensitivities.append(weighted @ (basis @ acceleration).T)
@@ -164,24 +161,31 @@ class Separation:
         mass[:r, :r] += np.tensordot(change, basis, 1)
         return replace(self, mass=mass)
 
-    def _conditions(self) -> list[tuple[int, NDArray, NDArray, float]]:
-        """Return columns of `forces`, rows (k, r) in which they are known, values and precision."""
-        r = len(self._scale)
-        base_rows = np.pad(self.to_base, [(0, 0), (0, r - 6)])
-        shifted_rows = np.vstack([base_rows[self.measured], np.eye(r)[6:]])
-        nothing: NDArray = np.zeros(r)
-        stiffness = -np.diag(self.files.accelerations)
+    def _conditions(self) -> Iterator[tuple[int, NDArray, NDArray, float]]:
+        """Yield columns of `forces`, rows (k, r) in which they are known, and values (r,).
+
+        Last comes the standard error of a force, divided by its `_scale`.
+        """
+        files, structure, r = self.files, self.structure, len(self._scale)
+        sizes = np.linalg.norm(self.mass[:r] @ files.accelerations / self._scale[:, None], axis=0)
+        # The turbine's yaw inertia is too small to show beside the aerodynamic moments.
+        base_rows, not_yaw = np.pad(self.to_base, [(0, 0), (0, r - 6)]), np.arange(6) < 5
+        first_modes = np.eye(r)[np.isin(files.rigid_dofs, ("tower_fa1", "tower_ss1"))]
+        shifted_rows = np.vstack([base_rows[self.measured & not_yaw], first_modes])
+        noise = _NOISE * structure.gravity * self._scale[0]
+        swept_area = np.pi * structure.rotor.diameter**2 / 4
+        shear = _SHEAR * swept_area * files.wind_speed**2 / structure.hub_height / self._scale[0]
         # Without a support, the accelerations of a translation are only noise.
-        held = self.files.is_supported & (stiffness[:3] > SLOWEST_SUPPORT**2)
-        shares = (_NOISE, _NOISE, _AERODYNAMIC_SHARE)
-        conditions = [(k, shifted_rows, nothing, shares[k]) for k in range(3) if held[k]]
-        if held[2] and self.measured[2]:
-            conditions.append((2, base_rows[[2]], nothing, _VERTICAL_NOISE))
+        held = files.is_supported & (-np.diag(files.accelerations)[:3] > SLOWEST_SUPPORT**2)
+        for k in np.flatnonzero(held).tolist():
+            error = _RELATIVE_ERROR * sizes[k] + noise
+            yield k, shifted_rows, np.zeros(r), (error + shear if k == 2 else error)
+            if k == 2 and self.measured[2]:
+                yield k, base_rows[[2]], np.zeros(r), error + _VERTICAL_SHARE * shear
         # A massless support takes no load from a bending tower, so no output is needed.
-        bent_rows = base_rows[self.measured if self.support_mass.any() else self.files.free[:6]]
+        known = self.measured if self.support_mass.any() else files.free[:6]
         for k, load in enumerate(self._bending_loads.T, 6):
-            conditions.append((k, bent_rows, np.pad(load, (0, r - 6)), _AERODYNAMIC_SHARE))
-        return conditions
+            yield k, base_rows[known & not_yaw], np.pad(load, (0, r - 6)), _BENDING_ERROR * sizes[k]
 
     def _mass_basis(self) -> NDArray:
         """Return changes (n, r, r) of the mass matrix that are each as large as the matrix."""
@@ -210,7 +214,7 @@ class Separation:
         rows = np.flatnonzero(self.files.free[:6])
         for k, expected in enumerate(self._bending_loads.T, 6):
             variance = (self.files.rounding * self.files.accelerations[:, k]) ** 2
-            aerodynamic = _AERODYNAMIC_SHARE * np.linalg.norm(forces[:r, k] / self._scale)
+            aerodynamic = _BENDING_ERROR * np.linalg.norm(forces[:r, k] / self._scale)
             covariance = (inertia * variance) @ inertia[rows].T
             observed = covariance[rows] + np.diag((aerodynamic * self._scale[rows]) ** 2)
             forces[:, k] -= covariance @ np.linalg.solve(observed, (forces[:6, k] - expected)[rows])

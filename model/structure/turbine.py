@@ -13,6 +13,7 @@ from model.conventions import (
     attitude,
     attitude_rate,
     freeze,
+    move_force,
     point_motion,
     rigid_mass,
     rotation,
@@ -356,7 +357,8 @@ def gradient_forces(structure: TurbineStructure, turbine: TurbineMatrices, arm: 
     """Return the generalised forces of the gradients of the wind over the rotor.
 
     A blade element at radius r and azimuth psi lies r cos(psi) above the hub. Its thrust makes a
-    tilt moment and, in the same way, a yaw moment.
+    tilt moment and, in the same way, a yaw moment. Its tangential force makes a force in the rotor
+    plane, which is half the torque of a unit wind.
 
     Parameters
     ----------
@@ -369,11 +371,14 @@ def gradient_forces(structure: TurbineStructure, turbine: TurbineMatrices, arm: 
         Per (m/s)/m of the vertical and the lateral gradient.
     """
     tilt = structure.rotor.tilt
-    thrust = 0.0
-    if "surge" in turbine.dofs:
-        thrust = turbine.wind_force[turbine.dofs.index("surge")] / np.cos(tilt)
-    turn = tower_top_motion(structure, turbine.dofs, structure.rotor.apex)[3:]
-    return thrust * arm * np.stack([turn[1], np.sin(tilt) * turn[0] - np.cos(tilt) * turn[2]])
+    shaft = np.array([np.cos(tilt), 0.0, np.sin(tilt)])
+    across = np.cross(shaft, [[-np.sin(tilt), 0.0, np.cos(tilt)], [0.0, 1.0, 0.0]])
+    load = reindex(turbine.wind_force, turbine.dofs, PLATFORM_DOFS)
+    hub = structure.rotor.apex + [0.0, 0.0, structure.tower.top_height]
+    thrust = load[0] / shaft[0]
+    torque = shaft @ move_force(load, hub)[3:] if "roll" in turbine.dofs else 0.0
+    on_hub = np.hstack([torque / 2 * across, -thrust * arm * across])
+    return on_hub @ tower_top_motion(structure, turbine.dofs, structure.rotor.apex)
 
 
 def rotor_nacelle(structure: TurbineStructure) -> RigidBody:

@@ -214,6 +214,12 @@ class _ClosedLoop:
             settings,
         )
         self.rotor, self.speed = turbine.rotor(model), operation.wind_speed
+        if np.cos(error := operation.yaw_error) < np.cos(_LARGEST_YAW_ERROR):
+            raise ModelError(
+                f"the yaw error at {self.speed:g} m/s is {np.degrees(error):g}°, but an operating "
+                f"rotor is modelled up to {np.degrees(_LARGEST_YAW_ERROR):.0f}°. Check YawError "
+                "(PropagationDir and NacYaw of a deck), or set Turbine to parked or idling."
+            )
         wind = turbulent_wind(operation, model.structure, model.options)
         self.spectra, self.wind_std, self.within = None, 0.0, 0.0
         if wind is not None and standard_deviation(wind):
@@ -231,12 +237,6 @@ class _ClosedLoop:
 
     def first_estimate(self) -> TurbinePoint:
         """Return the upright turbine with the steady operating curves averaged over the wind."""
-        if np.cos(error := self.operation.yaw_error) < np.cos(_LARGEST_YAW_ERROR):
-            raise ModelError(
-                f"the yaw error at {self.speed:g} m/s is {np.degrees(error):g}°, but an operating "
-                f"rotor is modelled up to {np.degrees(_LARGEST_YAW_ERROR):.0f}°. Check YawError "
-                "(PropagationDir and NacYaw of a deck), or set Turbine to parked or idling."
-            )
         nodes, weights = np.polynomial.hermite_e.hermegauss(9)
         winds = np.maximum(self.speed + self.wind_std * nodes, 0.1 * self.speed)
         speed, pitch, torque = self.rotor.approximate_state(winds)
@@ -286,7 +286,8 @@ class _ClosedLoop:
 
     def without_blade_elements(self) -> TurbinePoint:
         """Return the turbine of a model without blade data, from linearisations or a table."""
-        point, remainder = self._simulate(), self.turbine.remainder
+        point = self._simulate(wind_factor=np.cos(self.operation.yaw_error))
+        remainder = self.turbine.remainder
         if remainder is None:
             rest = self._on_structure(point.means)
         else:

@@ -103,6 +103,12 @@ class LinFiles:
         index = output_index(record, "Bld?Pitch1|PtchPMzc1")
         return default if index is None else float(np.radians(record.output_point[index]))
 
+    @property
+    def shear(self) -> float:
+        """The exponent of the wind shear, zero if it is not among the inputs."""
+        columns = input_columns(self.records[0], ".*vertical power.law")
+        return float(np.nan_to_num(self.records[0].input_point[columns[0]])) if columns else 0.0
+
     def advice(self, openfast: str, fast7: str) -> str:
         """Return the advice for the program that wrote the files."""
         return fast7 if self.links(FAST7) else openfast

@@ -93,7 +93,9 @@ class LinearisedTurbine:
         notes = [f"contains {contents}; removed: {names}", *self._notes, *self._floater_alerts()]
         notes = [f"{self.files.name}: {n}" if isinstance(n, str) else n for n in notes]
         notes += record_alerts(self.files, self._known.structure.rotor.blades)
-        return TurbinePoint(matrices=turbine, notes=tuple(notes), subtracted_parts=removed)
+        return TurbinePoint(
+            matrices=turbine, notes=tuple(notes), subtracted_parts=removed, shear=self.files.shear
+        )
 
     @cached_property
     def rotor(self) -> FreeRotor:

@@ -37,6 +37,7 @@ from model.structure.turbine import (
 
 TOWER_BASE_RTOL = 0.03  # of the turbine's mass; 0.1 % of a semisubmersible with its added mass
 TOWER_RTOL = 0.1  # of its stiffness; gravity and air change it by up to 5 %
+ROUNDING = 5e-4  # of a number with four digits
 _STEP = 1e-4  # m, for derivatives
 CONTENTS = {
     "turbine": "the turbine alone",
@@ -270,6 +271,9 @@ def _turbine_mass(
             continue
         error = inputs.tower_base_error(below[:6, :6], tower.base_height) if inputs.complete else 0
         if error < TOWER_BASE_RTOL:
+            # The heave entry has the least added mass, and so the least error from four digits.
+            if np.ptp(np.diag(mass)[:3]) < ROUNDING * files.mass[0, 0]:
+                mass[range(3), range(3)] = mass[2, 2]
             return (mass + mass.T) / 2
         reason = f"the remaining inertia contradicts its tower-base loads by {100 * error:.0f} %"
     text = (

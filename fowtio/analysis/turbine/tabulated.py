@@ -84,13 +84,13 @@ class TabulatedTurbine:
 
     def covers(self, operation: Operation) -> bool:
         """Return whether the wind speed is in the table's range and the rotor is not parked."""
-        return operation.parked is None and bool(self._neighbours(operation.wind_speed))
+        return operation.parked is None and bool(self.neighbours(operation.wind_speed))
 
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
         """Return the turbine in an operating condition that this model covers."""
         speed = operation.wind_speed
         try:
-            points = [self._adapted(point, model) for point in self._neighbours(speed)]
+            points = [self._adapted(point, model) for point in self.neighbours(speed)]
             if len(points) == 1:
                 return points[0]
             low, high = (point.matrices for point in points)
@@ -104,7 +104,7 @@ class TabulatedTurbine:
         notes = (*points[0].notes, *points[1].notes, note)
         return replace(points[0], matrices=matrices, notes=notes)
 
-    def _neighbours(self, speed: float) -> list[TurbinePoint]:
+    def neighbours(self, speed: float) -> list[TurbinePoint]:
         """Return the point at a wind speed, or the two that enclose it, or none."""
         same = [p for p in self.points if abs(p.matrices.wind_speed - speed) < SAME_SPEED]
         below = [p for p in self.points if 0 < p.matrices.wind_speed < speed]

@@ -1,4 +1,4 @@
-"""Terms that turbulence adds to the equations of any turbine model."""
+"""Terms that turbulence and a yaw error add to the equations of any turbine model."""
 
 from __future__ import annotations
 
@@ -58,6 +58,13 @@ def _gradient_forces(
             forces[0] += radius * force * (np.array(turbine.dofs) == cosine)
             forces[1] -= radius * force * (np.array(turbine.dofs) == sine)
     return forces
+
+
+def with_yaw_error(turbine: TurbineMatrices, error: float) -> TurbineMatrices:
+    """Return a turbine with the linear loads of a wind at an angle [rad] to its x axis."""
+    wind_force = np.cos(error) * turbine.wind_force + np.sin(error) * turbine.lateral_force
+    force = turbine.force + turbine.wind_speed * (wind_force - turbine.wind_force)
+    return replace(turbine, force=force, wind_force=wind_force)
 
 
 def in_turbulence(model: Model, point: TurbinePoint, wind: WindState | None) -> TurbinePoint:
