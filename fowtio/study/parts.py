@@ -157,7 +157,7 @@ class Parts:
         "EDFile", FILE, "ElastoDyn file of the turbine, for a study without a deck", None
     )
     controller: Path | None = entry(
-        "ControllerFile", FILE, "ROSCO's DISCON.IN, for a closed loop without a deck", None
+        "ControllerFile", FILE, "ROSCO's DISCON.IN; it closes the loop with linearisations", None
     )
     members: Members | None = None
     coefficients: tuple[Coefficient, ...] = ()

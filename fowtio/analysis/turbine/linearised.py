@@ -142,6 +142,11 @@ class LinearisedTurbine:
     @cached_property
     def _derivatives(self) -> Derivatives:
         files = self.files
+        if files.entry.wind_speed and not {"surge", "pitch"} <= set(files.inputs.dofs):
+            raise ValueError(
+                f"{files.name} does not give the wind loads on the platform; linearise with"
+                " PtfmSgDOF and PtfmPDOF True"
+            )
         mean = fixed_frame(files.records, self._known.structure.rotor.blades)
         return Derivatives(mean, files.entry.wind_speed, files.rounding)
 
