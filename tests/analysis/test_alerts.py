@@ -27,8 +27,11 @@ def replaced(path, old, new):
     path.write_text(text.replace(old, new, 1))
 
 
-def test_the_embedded_study_has_notes_only(oc4, oc4_loads):
-    assert {a.severity for a in all_alerts(oc4.model, oc4_loads.values())} == {"info"}
+def test_the_embedded_study_warns_only_of_its_held_rotor(oc4, oc4_loads):
+    alerts = all_alerts(oc4.model, oc4_loads.values())
+    assert [(a.code, a.states) for a in alerts if a.severity != "info"] == [
+        ("open_loop", ("operating",))
+    ]
 
 
 def test_a_warning_stands_at_the_top(cli, trial, tmp_path):

@@ -10,7 +10,6 @@ import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.build import build as build_model
-from fowtio.analysis.turbine.linearised import linearised_rotor
 from fowtio.checks import assembly_alerts, loads_alerts, results
 from fowtio.deck.deck import read_deck
 from fowtio.deck.turbine.servodyn import VariableSpeed
@@ -116,10 +115,7 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
     not know.
     """
     blades = operating.points[0].controlled.rotor.performance
-    points = [
-        linearised_rotor(entry, operating.model.source.deck)[0]
-        for entry in linearised.linearisations
-    ]
+    points = build_model(linearised).turbines[-1].linearised
     wrong = replace(blades, thrust=0.8 * blades.thrust, power=0.8 * blades.power)
     found = performance_through(wrong, points)
     for point in points:

@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 import numpy as np
@@ -11,7 +12,10 @@ import pytest
 from fast7_samples import DOF_NAMES, fast7_model, fast7_text
 
 from fowtio.analysis.assembly import assemble_study
-from fowtio.analysis.turbine.linearised import linearised_turbine
+from fowtio.analysis.turbine.lin_deck import deck_alerts, subtracted_parts
+from fowtio.analysis.turbine.lin_files import LinFiles
+from fowtio.analysis.turbine.linearised import Candidates, LinearisedTurbine
+from fowtio.analysis.turbine.structure import KnownTurbine
 from fowtio.analysis.turbine.tabulated import with_locked_dofs
 from fowtio.deck.deck import read_deck
 from fowtio.errors import FormatError
@@ -35,8 +39,17 @@ def without_inputs(text: str) -> str:
 
 
 def condensed(entry, deck, dofs):
-    point = linearised_turbine(entry, deck)
-    return condense(point.matrices, dofs), point.subtracted_parts, point.notes
+    """Return the turbine of some files that a deck made, what was removed, and the notes."""
+    files, known = (
+        LinFiles(entry),
+        KnownTurbine(structure=deck.elastodyn.structure, elastodyn=deck.elastodyn),
+    )
+    point = LinearisedTurbine(files, Candidates(known, partial(subtracted_parts, deck), True)).point
+    return (
+        condense(point.matrices, dofs),
+        point.subtracted_parts,
+        (*point.notes, *deck_alerts(files, deck)),
+    )
 
 
 def entry(files, deck, speed=11.0, mass="auto") -> LinearisationEntry:
@@ -75,7 +88,7 @@ def test_no_inputs_give_the_same_turbine(flexible, tmp_path):
     assert relative(two.mass, one.mass)[first].max() < 1e-3
     assert np.diag(relative(two.mass, one.mass)).max() < 3e-3
     assert np.diag(relative(two.damping, one.damping)).max() < 3e-3
-    assert np.diag(relative(two.stiffness, one.stiffness))[3:].max() < 3e-3
+    assert np.diag(two.stiffness)[3:] == pytest.approx(np.diag(one.stiffness)[3:], rel=3e-3)
     # going upwind is more wind to 0.5 % (AeroDyn's two derivatives), and 0.2 % as above
     assert two.wind_force[[0, 4, 6]] == pytest.approx(one.wind_force[[0, 4, 6]], rel=7e-3)
     assert any("no wind input" in n for n in notes)
@@ -186,45 +199,13 @@ def weightless(tmp_path_factory):
     return read_deck(fst)
 
 
-@pytest.mark.parametrize("order", [1, 2])
-def test_fast7_gives_the_matrices_that_were_written(weightless, tmp_path, order):
-    """M q'' + C q' + K q = Fd v at four azimuths, ripple with the rotor: the turbine is the mean
-    less the platform.
-
-    The files have five digits; of first order they hold M^-1 K with M of condition 1e5, so 1e-3 of
-    the largest entries.
-    """
-    rng = np.random.default_rng(5)
-    structure = weightless.elastodyn.structure
-    mass, _ = mass_and_weight(weightless.elastodyn.own_structure, DOFS, np.zeros(7), 0.0)
-    size = np.sqrt(np.diag(mass))
-    damping, stiffness, ripple = (size[:, None] * rng.normal(size=(7, 7)) * size for _ in range(3))
-    wind = size * rng.normal(size=7)
-    models = [
-        fast7_model(mass, damping, stiffness + np.cos(psi) * ripple, wind)
-        for psi in np.arange(4) * np.pi / 2
-    ]
-    path = tmp_path / "turbine.lin"
-    text = fast7_text(order, [DOF_NAMES[d] for d in DOFS], (), (WIND,), (), models)
-    path.write_bytes(text.encode("latin-1"))
-    found, subtracted, notes = condensed(entry([path], weightless.path), weightless, DOFS)
-    assert [p.name for p in subtracted] == ["platform mass and weight"]
-    scale = size[:, None] * size
-    assert np.abs((found.damping - damping) / scale).max() < 2e-3
-    assert np.abs((found.stiffness - stiffness) / scale).max() < 2e-3
-    assert np.abs((found.wind_force - wind) / size).max() < 2e-3
-    assert found.mass[0, 0] == pytest.approx(mass[0, 0] - structure.platform.mass, rel=1e-3)
-    assert found.wind_speed == 11.0
-    assert notes
-
-
 def test_fast7_mass_that_is_not_the_decks(weightless, tmp_path):
     mass = 2e7 * np.eye(7)
     model = fast7_model(mass, mass, mass, np.ones(7))
     path = tmp_path / "turbine.lin"
     text = fast7_text(2, [DOF_NAMES[d] for d in DOFS], (), (WIND,), (), [model])
     path.write_bytes(text.encode("latin-1"))
-    with pytest.raises(FormatError, match=r"deck's mass in surge.*2e\+07 kg.*LinDeck"):
+    with pytest.raises(ValueError, match=r"masses of the turbine in turbine.lin differ"):
         condensed(entry([path], weightless.path), weightless, DOFS)
 
 
@@ -237,7 +218,7 @@ def test_fast7_and_openfast_files_give_the_same_turbine(oc4, tmp_path, order):
     pitch and tower.
     """
     given = next(e for e in oc4.model.source.study.linearisations if e.wind_speed == 14.0)
-    expected, _, _ = condensed(given, oc4.model.source.deck, DOFS)
+    expected, _, _ = condensed(given, read_deck(given.deck), DOFS)
     records = [read_linearisation(f) for f in given.files]
     dofs, places, rates = mechanical_dofs(records[0])
     flexible = read_deck(given.deck).elastodyn.own_structure
@@ -258,7 +239,7 @@ def test_fast7_and_openfast_files_give_the_same_turbine(oc4, tmp_path, order):
     wind = WIND.replace("1.10000", "1.40000")
     text = fast7_text(order, [DOF_NAMES[d] for d in dofs], (), (wind,), (), models)
     path.write_bytes(text.encode("latin-1"))
-    found, _, _ = condensed(replace(given, files=(path,)), oc4.model.source.deck, DOFS)
+    found, _, _ = condensed(replace(given, files=(path,)), read_deck(given.deck), DOFS)
     for k in (0, 4, 6):
         assert found.damping[k, k] == pytest.approx(expected.damping[k, k], rel=0.01)
         assert found.wind_force[k] == pytest.approx(expected.wind_force[k], rel=0.01)

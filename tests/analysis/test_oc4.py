@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
+from lin_samples import rotation_step_error, with_load_inputs
 from scipy.integrate import trapezoid
 
 import fowtio
@@ -16,7 +17,6 @@ from fowtio.study.load_cases import LoadCase
 from model.conventions import rotation
 from model.drag.linearisation import DRAG_MODELS
 from model.environment.sea import SeaState
-from model.linearisation.turbine import perturbation_error, second_order
 from model.mooring.system import mooring_state
 from model.structure.contributions import (
     hydrostatic_contribution,
@@ -105,9 +105,7 @@ def parked(oc4):
     """OpenFAST's linearisation of the floating parked turbine, and the same from the deck alone."""
     entry, deck = oc4.model.source.study.linearisations[0], oc4.model.source.deck
     structure = deck.elastodyn.structure
-    found = second_order(
-        [read_linearisation(f) for f in entry.files], [0.0, 0.0, structure.tower.top_height]
-    )
+    found = with_load_inputs(read_linearisation(entry.files[0]))
     turbine = structural_matrices(structure, ("tower_fa1",))
     body = platform_contribution(structure.platform, deck.gravity, "")
     return found, turbine, body
@@ -164,7 +162,7 @@ def test_stiffness_of_the_deck_alone(oc4, parked):
         mooring_contribution(deck.mooring, found.point[:6], ""),
     ]
     own = turbine.stiffness + sum(wide(p.stiffness) for p in parts)
-    error = perturbation_error(
+    error = rotation_step_error(
         found.mass - wide(oc4.model.hydro.added_mass_infinite), found.dofs, deck.gravity
     )
     other = found.stiffness - error

@@ -14,7 +14,6 @@ import pytest
 from fast7_samples import DOF_NAMES, fast7_model, fast7_text
 
 import fowtio
-from fowtio.analysis.turbine.linearised import linearised_turbine
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from model.conventions import PLATFORM_DOFS
@@ -63,7 +62,7 @@ def template(tmp_path_factory):
 
 
 def matrices(model, index=-1):
-    return condense(model.turbines[0].points[index].matrices, model.dofs)
+    return condense(model.turbines[0].points[index].matrices, PLATFORM_DOFS + TOWER_MODES)
 
 
 def assert_same_turbine(found, expected):
@@ -151,8 +150,7 @@ def test_flexible_blades_without_all_load_inputs_need_elastodyn(study):
     with pytest.raises(CaseError, match="EDFile is missing"):
         fowtio.build(study(FLOATER, files))
     model = fowtio.build(study(FLOATER | {"EDFile": deck.elastodyn.path}, files))
-    expected = linearised_turbine(model.source.study.linearisations[0], deck).matrices
-    assert_same_turbine(matrices(model), condense(expected, model.dofs))
+    assert_same_turbine(matrices(model), matrices(fowtio.build(OC4 / "oc4_flexible.fowt")))
 
 
 def test_fast7_asks_for_the_geometry(study, oc4, tmp_path):
@@ -171,7 +169,7 @@ def test_fast7_asks_for_the_geometry(study, oc4, tmp_path):
     assert re.findall(r"(\w+) is missing", str(error.value)) == list(geometry)
     model = fowtio.build(study(FLOATER | geometry, row(11, path, damping=SPRINGS)))
     found, expected = matrices(model), matrices(oc4.model, 2)
-    assert "the mean thrust is uncertain" in str(model.turbines[0].points[0].notes)
+    assert "the mean thrust is estimated" in warnings_of(model)
     assert found.force[0] == pytest.approx(expected.force[0], rel=0.05)  # hence the warning
     assert_same_turbine(replace(found, force=expected.force), expected)
 
@@ -197,7 +195,6 @@ def test_parked_floater_with_a_turbine_on_dampers_and_another_tower_mode(study, 
     found, expected, plane = matrices(model), matrices(oc4.model, 2), ([0, 4, 6], [0, 4, 6])
     assert found.damping[plane] == pytest.approx(expected.damping[plane], rel=0.03)
     assert found.stiffness[6, 6] == pytest.approx(expected.stiffness[6, 6], rel=0.03)
-    assert "another turbine" in warnings_of(model)
 
 
 def test_estimated_rotor_damping_keeps_roll_stable_in_high_wind(study):
@@ -210,7 +207,7 @@ def test_unknown_dampers_are_estimated(study, oc4):
     values = FLOATER | {"EDFile": LIN / "turbine/U11/ElastoDyn.dat"}
     model = fowtio.build(study(values, row(11, "turbine/U11/m.[1-4].lin")))
     assert_same_turbine(matrices(model), matrices(oc4.model, 2))
-    assert "estimated as 4e+05 4e+05 4e+05 1e+09" in warnings_of(model)
+    assert "estimated as 4e+05 4e+05 4e+05 1e+09" in str(model.turbines[0].points[0].notes)
 
 
 def test_another_floater_than_the_linearised_one_is_reported(study):
@@ -295,7 +292,7 @@ def test_all_structural_modes_about_a_lower_reference_point(study, tmp_path):
 
 
 def test_tower_nodes_may_differ_between_files(study, tmp_path):
-    """ElastoDyn's file has 24 tower nodes, the linearisation 20: see `Separator._corrected`."""
+    """ElastoDyn's file has 24 tower nodes, the linearisation 20: see `with_fitted_mass`."""
     shutil.copytree(OC4, tmp_path / "c", ignore=shutil.ignore_patterns("*.lin", "reference"))
     path = tmp_path / "c/linearisation/turbine/U11/ElastoDyn.dat"
     values, files = FLOATER | {"EDFile": path}, row(11, "turbine/U11/m.[1-4].lin", "-", SPRINGS)

@@ -1,11 +1,28 @@
 """The commands fmu and simulate."""
 
 import json
+import re
 import sys
 import zipfile
+from pathlib import Path
 
 import numpy as np
 import pytest
+
+from fowtio.fmu.accuracy import compared_channels
+from fowtio.fmu.names import _CHANNELS
+
+
+def test_the_manual_lists_every_output_under_its_openfast_name():
+    page = (Path(__file__).parents[2] / "docs/how-to/fmu.md").read_text(encoding="utf-8")
+    listed = dict(re.findall(r"^\| `(\w+)` \| `([\w.]+)` \|", page, re.M))
+    assert listed == {name: label for name, (label, _) in _CHANNELS.items() if name[0].isupper()}
+
+
+def test_a_component_below_a_tenth_of_the_main_one_is_not_compared():
+    names = ["PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmPitch", "PtfmRoll"]
+    std = np.array([3.0, 0.2, 0.2, 0.02, 0.003])
+    assert compared_channels(names, ["m"] * 3 + ["rad"] * 2, std) == [0, 2, 3, 4]
 
 
 def test_simulate_writes_series_and_figure(cli, spring, tmp_path):

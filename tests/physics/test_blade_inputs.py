@@ -9,12 +9,13 @@ import pytest
 
 import fowtio
 from fowtio.analysis.assembly import assemble_study
-from fowtio.errors import ModelError
+from fowtio.analysis.turbine.lin_deck import deck_second_order
+from fowtio.errors import CaseError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from model.environment.rotor_wind import rotor_sensitivity
 from model.linearisation.blade_inputs import has_blade_inputs, sensitivity, wind_from_blade_inputs
 from model.linearisation.state_space import Linearisation
-from model.linearisation.turbine import SecondOrder, second_order
+from model.linearisation.turbine import SecondOrder
 
 MASS = np.diag([2e6, 3e9])
 HUB, RADII, SHARE = 90.0, np.array([10.0, 30.0, 55.0]), np.array([1e4, 3e4, 2e4])
@@ -101,7 +102,7 @@ def embedded(oc4_folder):
         read_linearisation(oc4_folder / "linearisation" / "op11_blades" / f"main.{k}.lin")
         for k in (1, 2, 3, 4)
     ]
-    found = second_order(records, [0.0, 0.0, 87.6])
+    found = deck_second_order(records, oc4_folder / "linearisation/op11_flex/main.fst")
     return found, wind_from_blade_inputs(records, found)
 
 
@@ -140,19 +141,12 @@ def test_study_takes_gradients_from_the_nodes(oc4_folder):
     theory = assemble_study(replace(case, options=replace(case.options, wind_inputs="rotor"))).at(
         11.0
     )
-    for row, k in (
-        (0, pitch),
-        (1, yaw),
-    ):  # tilt and yaw moments: what theory has too, within the difference of the arms
-        assert abs(point.system.gradient_force[row, k]) == pytest.approx(
-            abs(theory.system.gradient_force[row, k]), rel=0.1
+    # Theory has the tilt and yaw moments within the difference of their arms. A vertical gradient
+    # also changes the torque of the blades with azimuth, which gives a roll moment.
+    for row, k in ((0, pitch), (1, yaw), (0, roll)):
+        assert point.system.gradient_force[row, k] == pytest.approx(
+            theory.system.gradient_force[row, k], rel=0.1
         )
-    # a vertical gradient also changes the blades' torque with azimuth: a force to the side and a
-    # roll moment, which theory leaves out
-    assert abs(point.system.gradient_force[0, roll]) > 0.3 * abs(
-        point.system.gradient_force[0, pitch]
-    )
-    assert theory.system.gradient_force[0, roll] == 0
 
 
 def test_study_without_node_inputs_is_told_how_to_get_them(oc4_folder):
@@ -160,7 +154,7 @@ def test_study_without_node_inputs_is_told_how_to_get_them(oc4_folder):
     assert not has_blade_inputs(
         read_linearisation(oc4_folder / "linearisation" / "turbine" / "U11" / "m.1.lin")
     )
-    with pytest.raises(ModelError, match="LinInputs = 2"):
+    with pytest.raises(CaseError, match="LinInputs = 2"):
         assemble_study(
             replace(case, options=replace(case.options, wind_inputs="blades")), speeds=[11.0]
         )

@@ -7,7 +7,7 @@ import pytest
 
 from model.conventions import PLATFORM_DOFS
 from model.structure.blade import Blade
-from model.structure.flexible import ROTATION_STEP, finite_step_stiffness, mass_and_weight
+from model.structure.flexible import mass_and_weight
 from model.structure.tower import TOWER_MODES, Tower
 from model.structure.turbine import (
     Drivetrain,
@@ -148,33 +148,3 @@ def test_points_are_independent():
 def test_teeter_has_no_mass_here():
     with pytest.raises(ValueError, match="no mass for teeter; linearise with LinInputs = 2"):
         mass_of(turbine(), ("surge", "teeter"))
-
-
-def test_finite_step_of_a_tall_rigid_body():
-    """Pitch about a point h below the centre of mass, solved by hand.
-
-    Turned by t, the weight's moment m g h sin t gives the angular acceleration a = m g h sin t / I
-    about the centre, in surge -h a cos t. Times M at t = 0 the moment is (I + m h^2 (1 - cos t)) a,
-    so -M A differs from -m g h by m g h times 1 - sin t / t (1 + m h^2 (1 - cos t) / I).
-    """
-    flexible = turbine()
-    mass = mass_of(flexible, PLATFORM_DOFS)
-    m = mass[0, 0]
-    first, t = mass[0, 4], ROTATION_STEP
-    inertia = mass[4, 4] - first**2 / m - mass[2, 4] ** 2 / m
-    found = finite_step_stiffness(flexible, PLATFORM_DOFS, np.zeros(6), 0.0, np.zeros(6))
-    factor = np.sin(t) / t * (1 + first**2 / m * (1 - np.cos(t)) / inertia)
-    # the centre lies 0.2 m upwind, which changes the moment to second order
-    assert found[4, 4] == pytest.approx(first * G * (1 - factor), rel=2e-3)
-    assert np.abs(found[:, :3]).max() < 1e-3
-
-
-def test_an_accelerating_operating_point():
-    """In free fall there is no weight to turn: -M A has no stiffness, the weight's is all in the
-    correction.
-    """
-    flexible = turbine()
-    fall = np.array([0, 0, -G, 0, 0, 0])
-    found = finite_step_stiffness(flexible, PLATFORM_DOFS, np.zeros(6), 0.0, fall)
-    first = mass_of(flexible, PLATFORM_DOFS)[0, 4]
-    assert found[4, 4] == pytest.approx(first * G, rel=1e-6)

@@ -8,62 +8,40 @@ import numpy as np
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from lin_samples import rotation_step_error, with_load_inputs
 
 from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.deck import read_deck
 from fowtio.formats.openfast.linearisation import read_linearisation
-from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
-from model.dynamics.force import ConstantMatrices
+from model.conventions import PLATFORM_DOFS, rotation
+from model.linearisation.mbc import mean_mass
 from model.linearisation.state_space import Linearisation
-from model.linearisation.turbine import (
-    PLATFORM_LOADS,
-    WIND_INPUTS,
-    has_load_inputs,
-    in_model_axes,
-    perturbation_error,
-    second_order,
-    turbine_of_linearisation,
-    with_mass,
-)
+from model.linearisation.turbine import fixed_frame, in_model_axes, second_order
 from model.structure.turbine import structural_matrices
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
-G, TOP = 9.80665, (0.0, 0.0, 87.6)
+G = 9.80665
 
 
 def record(mass, damping, stiffness, wind=None, dofs=DOFS, **change) -> Linearisation:
-    """The linearisation of M q'' + B q' + C q = F with loads at the platform and at the tower top
-    as inputs.
-    """
+    """The linearisation of M q'' + B q' + C q = F with the wind as its input."""
     q = len(dofs)
     inverse = np.linalg.inv(mass)
     a = np.block([[np.zeros((q, q)), np.eye(q)], [-inverse @ stiffness, -inverse @ damping]])
-    forces = np.zeros((q, 8))
-    for k, dof in enumerate(dofs):
-        if dof in PLATFORM_DOFS:
-            forces[k, PLATFORM_DOFS.index(dof)] = 1.0
-    forces[:, 6] = forces[:, 0] + TOP[2] * forces[:, 4]
-    if "tower_fa1" in dofs:
-        forces[dofs.index("tower_fa1"), 6] = 1.0
-    forces[:, 7] = 0.0 if wind is None else wind
-    names = (
-        *(f"{n}, N" for n in PLATFORM_LOADS),
-        "ED Nacelle X force, node 1, N",
-        f"{WIND_INPUTS[0]}, m/s",
-    )
+    force = np.zeros(q) if wind is None else wind
     values = {
         "A": a,
-        "B": np.vstack([np.zeros((q, 8)), inverse @ forces]),
+        "B": np.concatenate([np.zeros(q), inverse @ force])[:, None],
         "C": np.zeros((1, 2 * q)),
-        "D": np.zeros((1, 8)),
+        "D": np.zeros((1, 1)),
         "state_names": tuple(f"x{k}" for k in range(2 * q)),
-        "input_names": names,
+        "input_names": ("IfW Extended input: horizontal wind speed, m/s",),
         "output_names": ("y",),
         "state_point": np.zeros(2 * q),
-        "input_point": (0.0,) * 8,
+        "input_point": (0.0,),
         "output_point": (0.0,),
         "state_rotating": np.zeros(2 * q),
-        "input_rotating": np.zeros(8),
+        "input_rotating": np.zeros(1),
         "output_rotating": np.zeros(1),
         "state_order": np.full(2 * q, 2.0),
         "state_dof": dofs * 2,
@@ -71,6 +49,10 @@ def record(mass, damping, stiffness, wind=None, dofs=DOFS, **change) -> Linearis
         "source": "a.lin",
     }
     return Linearisation(**(values | change))
+
+
+def equations(records, mass):
+    return second_order(fixed_frame(records), mean_mass(records, [mass] * len(records), 3))
 
 
 def matrices(seed, q=7):
@@ -92,7 +74,7 @@ def test_round_trip(seed, order):
     """
     mass, damping, stiffness, wind = matrices(seed)
     dofs = tuple(DOFS[k] for k in order)
-    found = second_order([record(mass, damping, stiffness, wind, dofs)], TOP)
+    found = equations([record(mass, damping, stiffness, wind, dofs)], mass)
     assert found.dofs == dofs
     assert np.allclose(found.mass, mass, rtol=1e-8, atol=1e-8)
     assert np.allclose(found.damping, damping, atol=1e-8)
@@ -107,36 +89,7 @@ def test_average_over_azimuths():
     records = [
         record(mass, damping, stiffness + np.cos(k * np.pi / 2) * ripple, wind) for k in range(4)
     ]
-    assert np.allclose(second_order(records, TOP).stiffness, stiffness, atol=1e-9)
-
-
-def test_a_given_mass_is_used():
-    mass, damping, stiffness, wind = matrices(5)
-    bare = record(
-        mass,
-        damping,
-        stiffness,
-        wind,
-        input_names=tuple(f"u{k}" for k in range(7)) + (WIND_INPUTS[0],),
-    )
-    assert not has_load_inputs(bare)
-    found = second_order([with_mass(bare, mass)], TOP)
-    assert np.allclose(found.stiffness, stiffness, atol=1e-9)
-    assert np.allclose(found.wind_force, wind, atol=1e-9)
-
-
-def test_load_inputs_are_needed_and_the_message_says_what_to_do():
-    bare = record(*matrices(5), input_names=tuple(f"u{k}" for k in range(8)))
-    with pytest.raises(
-        ValueError, match=r"a\.lin has no platform load inputs.*LinInputs = 2.*deck"
-    ):
-        second_order([bare], TOP)
-
-
-def test_nacelle_load_is_needed_for_the_tower_mode():
-    names = tuple(n if "Nacelle" not in n else "other" for n in record(*matrices(5)).input_names)
-    with pytest.raises(ValueError, match="no nacelle load inputs"):
-        second_order([record(*matrices(5), input_names=names)], TOP)
+    assert np.allclose(equations(records, mass).stiffness, stiffness, atol=1e-9)
 
 
 def test_records_of_two_runs_do_not_mix():
@@ -145,13 +98,13 @@ def test_records_of_two_runs_do_not_mix():
         record(*matrices(1), state_names=tuple(f"z{k}" for k in range(14))),
     )
     with pytest.raises(ValueError, match="has other states than"):
-        second_order([one, other], TOP)
+        fixed_frame([one, other])
 
 
 def test_rotating_states_without_a_blade():
     """A rotating state must name its blade, or multi-blade coordinates cannot be formed."""
     with pytest.raises(ValueError, match="rotating signal 'x7' is not there for all blades"):
-        second_order([record(*matrices(1), state_rotating=np.repeat([0.0, 1.0], 7))], TOP)
+        fixed_frame([record(*matrices(1), state_rotating=np.repeat([0.0, 1.0], 7))])
 
 
 def test_side_to_side_modes_are_turned():
@@ -162,7 +115,7 @@ def test_side_to_side_modes_are_turned():
     mass, stiffness = np.array([[3.0, 1.0], [1.0, 2.0]]), np.array([[1.0, 0.0], [0.0, 5.0]])
     turned = np.diag([1.0, -1.0])
     raw = record(turned @ mass @ turned, np.zeros((2, 2)), stiffness, np.array([1.0, -2.0]), dofs)
-    found = second_order([with_mass(in_model_axes(raw), mass)], TOP)
+    found = equations([in_model_axes(raw)], mass)
     assert np.allclose(found.stiffness, stiffness)
     assert found.wind_force == pytest.approx([1.0, 2.0])
 
@@ -194,72 +147,21 @@ def test_euler_angles_become_rotations_about_fixed_axes(roll, pitch, yaw):
     raw = record(inertia @ euler, zero, zero, np.array([1.0, 2.0, 3.0]), PLATFORM_DOFS[3:])
     raw = replace(raw, state_point=np.concatenate([angles, np.zeros(3)]))
     found = in_model_axes(raw, euler_angles=True)
-    assert found.B[3:, 7] == pytest.approx([0.5, 2 / 3, 0.6], rel=1e-8)
+    assert found.B[3:, 0] == pytest.approx([0.5, 2 / 3, 0.6], rel=1e-8)
 
 
 def test_a_state_without_its_velocity():
     with pytest.raises(ValueError, match="lacks the velocity state of surge"):
-        second_order([record(*matrices(1), state_dof=(*DOFS, "", *DOFS[1:]))], TOP)
+        second_order(record(*matrices(1), state_dof=(*DOFS, "", *DOFS[1:])), np.eye(7))
 
 
-# --- ElastoDyn's finite rotation step -------------------------------------------------------------
-
-
-def test_no_error_for_a_body_about_its_own_centre():
-    """Nothing turns about: with its centre of mass at the reference point the weight has no
-    moment.
-    """
-    mass = rigid_mass(1e6, [0, 0, 0], np.diag([1e8, 2e8, 3e8]))
-    assert np.abs(perturbation_error(mass, PLATFORM_DOFS, G)).max() < 1e-3 * 1e6 * G
-
-
-def test_closed_form_of_a_tall_rigid_body():
-    """Pitch of a rigid body about a point h below its centre, solved by hand.
-
-    Turned by t, the weight's change is m g h sin t about the origin while M^-1 couples surge, heave
-    and pitch of the turned body. With I about the centre of mass: angular acceleration m g h sin t
-    / I, and the origin falls with -h times it across the turned axis, so surge accelerates by -h
-    cos t of it and heave by +h sin t. Times M at t = 0: moment (I + m h^2) a - m h^2 cos t a, force
-    m h a - m h cos t a.
-    """
-    m, h, inertia, t = 6e5, 70.0, 5e8, np.radians(2.0)
-    found = perturbation_error(rigid_mass(m, [0, 0, h], inertia * np.eye(3)), PLATFORM_DOFS, G)
-    a = m * G * h * np.sin(t) / inertia
-    moment = ((inertia + m * h**2) * a - m * h**2 * np.cos(t) * a) / t
-    force = (m * h * a - m * h * np.cos(t) * a) / t
-    # derivative at zero by differences of 1e-5 rad
-    assert found[4, 4] == pytest.approx(-moment + m * G * h, rel=1e-5)
-    assert found[0, 4] == pytest.approx(-force, rel=1e-5)
-    assert found[3, 3] == pytest.approx(found[4, 4], rel=1e-6)
-
-
-def test_error_falls_with_the_square_of_the_step(monkeypatch):
-    import model.linearisation.turbine as module
-
-    mass = rigid_mass(6e5, [0, 0, 70.0], 5e8 * np.eye(3))
-    coarse = perturbation_error(mass, PLATFORM_DOFS, G)[4, 4]
-    monkeypatch.setattr(module, "ROTATION_STEP", np.radians(1.0))
-    assert perturbation_error(mass, PLATFORM_DOFS, G)[4, 4] == pytest.approx(coarse / 4, rel=1e-3)
-
-
-def test_contained_parts_are_taken_out():
-    """A record that holds a spring, a platform and added mass besides the turbine gives the turbine
-    alone, without gravity's error.
-    """
-    mass, damping, stiffness, wind = matrices(8)
-    stiffness = stiffness * 1e9
-    extra = np.diag(np.arange(1.0, 7.0))
-    spring = ConstantMatrices("springs", PLATFORM_DOFS, stiffness=2 * extra, damping=3 * extra)
-    body = ConstantMatrices("platform", PLATFORM_DOFS, mass=4 * extra)
-    added = ConstantMatrices("infinite-frequency added mass", PLATFORM_DOFS, mass=5 * extra)
-    wide = np.pad(extra, ((0, 1), (0, 1)))
-    found = second_order(
-        [record(mass + 9 * wide, damping + 3 * wide, stiffness + 2 * wide, wind)], TOP
-    )
-    turbine = turbine_of_linearisation(found, [spring, body, added], gravity=0.0, source="test")
-    assert np.allclose(turbine.mass, mass, atol=1e-7)
-    assert np.allclose(turbine.damping, damping, atol=1e-6 * np.abs(damping).max())
-    assert np.allclose(turbine.stiffness, stiffness, atol=1e-7 * np.abs(stiffness).max())
+def test_the_rotor_speeds_of_a_simulation_bound_its_mean_acceleration():
+    """Two samples half a revolution (π s) apart differ by 0.001 rad/s; one alone proves nothing."""
+    sampled = record(np.eye(1), np.eye(1), np.zeros((1, 1)), dofs=("generator_azimuth",))
+    sampled = replace(sampled, state_derivative=np.array([1.0, -0.01]), rotor_speed=0.9995)
+    later = replace(sampled, azimuth=np.pi, rotor_speed=1.0005)
+    assert fixed_frame([sampled, later]).state_derivative[1] == pytest.approx(-0.001 / np.pi)
+    assert fixed_frame([sampled]).state_derivative[1] == -0.01
 
 
 # --- OpenFAST's own files -------------------------------------------------------------------------
@@ -281,8 +183,7 @@ def parked(oc4_folder):
     """
     folder = oc4_folder / "linearisation" / "turbine" / "parked"
     deck = read_deck(folder / "turbine.fst")
-    top = (0.0, 0.0, deck.elastodyn.structure.tower.top_height)
-    found = second_order([read_linearisation(folder / "m.1.lin")], top)
+    found = with_load_inputs(read_linearisation(folder / "m.1.lin"))
     springs = np.pad(deck.hydrodyn.stiffness, ((0, 1), (0, 1)))
     return deck, found, found.stiffness - springs
 
@@ -317,7 +218,7 @@ def test_finite_step_of_elastodyn_is_understood(parked):
     exact = -deck.gravity * found.mass[0, 4]
     assert exact == pytest.approx(-4.13072e8, rel=1e-5)
     assert raw[4, 4] / exact - 1 == pytest.approx(0.0156, abs=1e-4)
-    error = perturbation_error(found.mass, found.dofs, deck.gravity)
+    error = rotation_step_error(found.mass, found.dofs, deck.gravity)
     assert raw[4, 4] - error[4, 4] == pytest.approx(exact, rel=1e-4)
     assert raw[3, 3] - error[3, 3] == pytest.approx(exact, rel=1e-6)
     assert raw[1, 3] == pytest.approx(error[1, 3], rel=1e-4)

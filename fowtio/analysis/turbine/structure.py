@@ -7,6 +7,7 @@ from dataclasses import MISSING, dataclass, fields, replace
 from typing import Any, NamedTuple
 
 import numpy as np
+from scipy.optimize import minimize_scalar
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.turbine.lin_files import FAST7, LinFiles
@@ -23,6 +24,7 @@ from model.linearisation.equivalent import (
     with_equivalent_masses,
 )
 from model.linearisation.separation import is_turbine_mass
+from model.linearisation.state_space import Linearisation
 from model.linearisation.turbine import WIND_INPUT, mechanical_dofs, output_index
 from model.structure.flexible import mass_and_weight
 from model.structure.frame import with_platform
@@ -107,14 +109,38 @@ class KnownTurbine:
 
     def masses(self, files: LinFiles) -> list[np.ndarray]:
         """Return the turbine's mass matrix in the degrees of freedom of each record."""
-        free, positions, _ = mechanical_dofs(files.records[0])
+        pitch = files.blade_pitch(np.nan)
+        if np.isnan(pitch):
+            pitch = self._blade_pitch(files)
+        return [self._record_mass(record, pitch) for record in files.records]
+
+    def _record_mass(self, record: Linearisation, pitch: float) -> np.ndarray:
+        free, positions, _ = mechanical_dofs(record)
         dofs = with_platform(free)
-        pitch = files.blade_pitch(self.elastodyn.blade_pitch if self.elastodyn else 0.0)
-        masses = (
-            self.mass(dofs, reindex(r.state_point[positions], free, dofs), r.azimuth, pitch)
-            for r in files.records
-        )
-        return [reindex(mass, dofs, free, 0, 1) for mass in masses]
+        point = reindex(record.state_point[positions], free, dofs)
+        return reindex(self.mass(dofs, point, record.azimuth, pitch), dofs, free, 0, 1)
+
+    def _blade_pitch(self, files: LinFiles) -> float:
+        """Return the blade pitch [rad] of files that do not state it; it turns the blade modes.
+
+        With the right pitch, the elastic forces of the blades do no work on the tower mode.
+        """
+        record = files.records[0]
+        dofs, positions, rates = mechanical_dofs(record)
+        collective = np.array([[d.endswith(mode) for mode in ("flap1", "edge1")] for d in dofs])
+        if not collective.any():
+            return self.elastodyn.blade_pitch if self.elastodyn else 0.0
+        if "tower_fa1" not in dofs:
+            raise ValueError(
+                f"{files.name} has flexible blades, but not their pitch; make BldPitch1 an output"
+            )
+        accelerations = record.A[np.ix_(rates, positions)] @ collective
+
+        def work(pitch: float) -> float:
+            forces = self._record_mass(record, pitch)[dofs.index("tower_fa1")] @ accelerations
+            return forces @ forces
+
+        return minimize_scalar(work, bounds=np.radians([-10, 100]), options={"xatol": 1e-3}).x
 
 
 def tower_alerts(files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine) -> Iterator[Alert]:

@@ -1,0 +1,158 @@
+"""Linearisations with a controller and without a deck, against decks and OpenFAST's trim."""
+
+import os
+import shutil
+from dataclasses import replace
+from pathlib import Path
+
+import fmpy
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.analysis.turbine.lin_files import LinFiles
+from fowtio.formats.openfast.linearisation import read_linearisation
+from model.linearisation.turbine import fixed_frame, input_columns, mechanical_dofs
+
+VALIDATION = Path(__file__).resolve().parents[2] / "validation"
+SPAR = VALIDATION / "scorecard/spar_5mw/files.fowt"
+CHANNELS = ["PtfmSurge", "PtfmPitch", "TwrBsMyt", "RotSpeed"]
+
+
+@pytest.fixture(scope="module")
+def spar():
+    return fowtio.build(SPAR)
+
+
+def steady(speed):
+    sea = fowtio.SeaState(significant_height=1.0, peak_period=8.0)
+    return fowtio.LoadCase(name="steady", wind_speed=speed, turbulence=None, sea=sea)
+
+
+def trimmed_position(entry):
+    """Return OpenFAST's surge and pitch in the files of one wind speed."""
+    return np.mean([r.state_point[mechanical_dofs(r)[1]] for r in LinFiles(entry).records], axis=0)
+
+
+@pytest.mark.parametrize(
+    "floater", ["spar_5mw", pytest.param("semi_15mw", marks=pytest.mark.extended)]
+)
+def test_files_give_the_responses_of_their_deck(floater):
+    """Below and above rated wind speed, with shear, yaw error, current and oblique waves.
+
+    The limit of 10 % is that which a study without a deck is required to meet.
+    """
+    of_files = fowtio.analyse(fowtio.build(VALIDATION / "scorecard" / floater / "files.fowt"))
+    deck = fowtio.build(VALIDATION / "scorecard" / floater / "study.fowt")
+    assert of_files.model.source.deck is None
+    for ours, theirs in zip(of_files, fowtio.analyse(deck, deck.states[:2]), strict=True):
+        found, expected = (result.statistics.select(CHANNELS) for result in (ours, theirs))
+        assert found.std == pytest.approx(expected.std, rel=0.1)
+        assert found.mean == pytest.approx(expected.mean, rel=0.03)  # the scorecard's limit
+    assert not {a.code for a in of_files.model.alerts} & {"open_loop", "linearisation", "inflow"}
+
+
+def test_the_steady_closed_loop_is_at_the_trim_of_openfast(spar):
+    """OpenFAST was trimmed to this controller's speed and torque, within 1 % of the offsets."""
+    for entry in spar.source.study.linearisations:
+        mean = fowtio.analyse(spar, [steady(entry.wind_speed)])[0].statistics.select(CHANNELS).mean
+        assert mean[:2] == pytest.approx(trimmed_position(entry)[[0, 4]], rel=0.02)
+
+
+def test_gradients_load_the_blades_as_the_shear_input_of_openfast_does(spar):
+    """A shear exponent a is a vertical gradient U a / H, with a curvature that is worth 15 %."""
+    files = LinFiles(spar.source.study.linearisations[1])
+    record = fixed_frame(files.records)
+    dofs, _, rates = mechanical_dofs(record)
+    acceleration = record.B[rates, input_columns(record, "IfW.*shear")[0]] * 90.0 / 18.0
+    held = fowtio.build(
+        replace(spar.source.study, parts=replace(spar.source.study.parts, controller=None))
+    )
+    turbine = held.turbines[0].points[1].matrices
+    row = turbine.dofs.index("flap1_cosine")
+    expected = turbine.mass[row] @ acceleration[[dofs.index(dof) for dof in turbine.dofs]]
+    assert turbine.gradient_force[0, row] == pytest.approx(expected, rel=0.15)
+
+
+def test_holding_the_rotor_in_turbulence_is_a_warning(spar):
+    study = spar.source.study
+    held = fowtio.build(replace(study, parts=replace(study.parts, controller=None)))
+    assert [a.severity for a in held.alerts if a.code == "open_loop"] == ["warning"]
+
+
+def test_a_locked_generator_is_named():
+    study = fowtio.load(VALIDATION / "oc4_deepcwind/oc4_files.fowt")
+    parts = replace(study.parts, controller=VALIDATION / "oc4_deepcwind/input/DISCON.IN")
+    with pytest.raises(fowtio.CaseError, match="GenDOF True"):
+        fowtio.build(replace(study, parts=parts, linearisations=study.linearisations[:2]))
+
+
+def test_a_missing_rotor_table_is_named(spar, tmp_path):
+    study = spar.source.study
+    parts = replace(study.parts, controller=Path(shutil.copy(study.parts.controller, tmp_path)))
+    with pytest.raises(fowtio.FormatError, match="PerfFileName"):
+        fowtio.build(replace(study, parts=parts))
+
+
+ROSCO_STUDY = """--- FOWTIO STUDY FILE ---
+ROSCO's linearisations of the IEA 15 MW turbine on VolturnUS-S
+"{shared}/decks/dt1_digitwind/Hydro/IEA-15-240-RWT-UMaineSemi"  HydroFile
+20206.35  HydroVolume
+200  WtrDpth
+"lin/IEA-15-240-RWT-UMaineSemi_MAP.dat"  MooringFile
+17838e3  PtfmMass
+"0 0 -14.4"  PtfmCM
+"1.2507e10 1.2507e10 2.3667e10"  PtfmIner
+"9.23e5 9.23e5 2.3e6 1.68e10 1.68e10 4.8e10"  AddBQuad
+"lin/IEA-15-240-RWT-UMaineSemi_ElastoDyn.dat"  EDFile
+"{shared}/reference/controller_tuning/iea15/IEA-15-240-RWT-UMaineSemi_DISCON.IN"  ControllerFile
+3  NLin
+WindSpeed  LinFiles
+8  "lin/lin_03.*.lin"
+14  "lin/lin_09.*.lin"
+18  "lin/lin_13.*.lin"
+1  NStates
+Name  WindSpeed  Turbulence  Hs  Tp
+rated  14  B  2  8
+END
+"""
+
+
+@pytest.fixture(scope="module")
+def rosco(tmp_path_factory):
+    """Planar files with four digits, whose tower is older than that of ElastoDyn's input."""
+    if "FOWTIO_DECKS" not in os.environ:
+        pytest.skip("FOWTIO_DECKS is not set")
+    shared, folder = Path(os.environ["FOWTIO_DECKS"]).parent, tmp_path_factory.mktemp("rosco")
+    for name in ("lin", "IEA-15-240-RWT"):  # ElastoDyn's input names the blade in the second
+        (folder / name).mkdir()
+        for file in (shared / "reference/rosco_lin").iterdir():
+            shutil.copyfile(file, folder / name / file.name)
+    (folder / "study.fowt").write_text(ROSCO_STUDY.format(shared=shared))
+    return fowtio.load(folder / "study.fowt")
+
+
+@pytest.mark.reference
+def test_rosco_s_linearisations_float_at_their_operating_points(rosco):
+    """At 8 m/s this DISCON.IN holds a rotor speed 7 % above the files', so it is left out."""
+    closed = fowtio.build(rosco)
+    held = fowtio.build(replace(rosco, parts=replace(rosco.parts, controller=None)))
+    for entry in rosco.linearisations:
+        for model in (held, closed) if entry.wind_speed > 8 else (held,):
+            result = fowtio.analyse(model, [steady(entry.wind_speed)])[0]
+            mean = result.statistics.select(CHANNELS[:2]).mean
+            assert mean == pytest.approx(trimmed_position(entry)[[0, 2]], rel=0.05)
+    record = read_linearisation(rosco.linearisations[0].files[0])
+    weight = -1e3 * record.output_point[record.output_names.index("ED TwrBsFzt, (kN)")]
+    mass = held.turbines[0].points[0].matrices.mass[0, 0]
+    assert mass == pytest.approx(weight / 9.81, rel=0.01)  # ElastoDyn's input has 7 % more
+
+
+@pytest.mark.reference
+@pytest.mark.extended
+def test_the_fmu_of_rosco_s_linearisations_has_the_controller(rosco, tmp_path):
+    exported = fowtio.export_fmu(fowtio.build(rosco), tmp_path / "rosco.fmu", wind_speeds=[14.0])
+    assert [finding.passed for finding in fowtio.check_fmu(exported)] == [True, True]
+    series = fmpy.simulate_fmu(str(tmp_path / "rosco.fmu"), stop_time=900, output_interval=0.5)
+    assert series["Rotor.Speed"].mean() == pytest.approx(0.79168, rel=0.02)  # PC_RefSpd
+    assert series["Rotor.BladePitch"].std() > np.radians(1.0)
