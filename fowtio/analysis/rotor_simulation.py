@@ -31,7 +31,6 @@ from model.loads.channels import channel_response, response_spectra
 from model.loads.fatigue import STEEL_EXPONENT
 from model.loads.rotating import RotatingLoads
 from model.loads.statistics import ESTIMATES, statistics
-from model.rotor.records import random_records
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.system.closed_loop import (
     ClosedLoopSolution,
@@ -163,7 +162,7 @@ class RotorSimulator:
         wind = point.rotor_in_wind
         distance = abs(point.wind_speed - controlled.rotor.rated_wind_speed) / controlled.wind_std
         count = settings.realisations * (_NEAR_RATED_FACTOR if distance < _NEAR_RATED else 1)
-        groups = random_records(excitation, count, settings.seed, wind.rotor.time_scale)
+        groups = wind.records(excitation, count, settings.seed)
         solution = solve_closed_loop(wind, groups, solve_with, self._at_rest)
         whole = summarise(solution, STEEL_EXPONENT)
         return replace(whole, standard_error=self._standard_errors(whole, solution))

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.checks.results import unloaded_anchors
 from fowtio.fmu.accuracy import FATIGUE_TOLERANCE, TOLERANCE, compared_channels
 from fowtio.fmu.export import Exported
 from fowtio.fmu.names import input_name
@@ -28,6 +29,7 @@ REPEAT = 2 * np.pi / 0.00625  # s: the period of the waves holds all multiples o
 LONGEST_START = 20000.0  # s, for transients; beyond, directional derivatives are compared
 DECAY = 8.0  # exponent to which transients must have fallen
 SEEDS = 6  # of the simulated load case; their scatter gives the standard error
+MORE_SEEDS = 18  # if a statistic fails; its standard error, and so its limit, is then smaller
 TRANSIENT = 600.0  # s before each record, at least: about five periods of surge
 STANDARD_ERRORS = 3.0  # by which a statistic may exceed its tolerance
 _STEADY = {"Wind.TurbulenceIntensity": 0.0, "Rotor.PeriodicLoads": 0.0}
@@ -139,9 +141,43 @@ def _simulations(exported: Exported, path: Path) -> Iterator[Finding]:
     if reason := _not_simulated(exported):
         yield Finding(name=name, passed=None, text=f"it is not simulated, because {reason}")
     elif found := simulate_load_case(exported, path):
-        worst = max(found, key=lambda s: s.excess)
-        text = f"largest error beyond sampling: {worst}"
-        yield Finding(name=name, passed=worst.excess <= 1, text=text)
+        if any(statistic.excess > 1 for statistic in found):
+            # Rare events make the scatter of few hours an uncertain measure of their error.
+            found = simulate_load_case(exported, path, MORE_SEEDS)
+        yield _judged(name, found, _incomparable(exported))
+
+
+def _judged(name: str, found: Sequence[SimulatedStatistic], left_out: dict[str, str]) -> Finding:
+    """Return the finding that names all statistics beyond their tolerance, or else the worst."""
+    ranked = sorted(found, key=lambda statistic: -statistic.excess)
+    failed = [statistic for statistic in ranked if statistic.excess > 1]
+    text = f"largest error beyond sampling: {', '.join(map(str, failed or ranked[:1]))}"
+    for reason in dict.fromkeys(left_out.values()):
+        channels = (channel for channel, why in left_out.items() if why == reason)
+        text += f"; not compared, because {reason}: {', '.join(channels)}"
+    return Finding(name=name, passed=not failed, text=text)
+
+
+def _moving_channels(exported: Exported) -> list[str]:
+    known = exported.linearised.result.statistics
+    outputs = {v.channel for v in exported.description.of_kind("output")}
+    moving = (known.names[k] for k in compared_channels(known.names, known.units, known.std))
+    return [name for name in moving if name in outputs]
+
+
+def _incomparable(exported: Exported) -> dict[str, str]:
+    """Return the channels for which simulation and `analyse` cannot agree, with the reasons."""
+    result, reasons = exported.linearised.result, {}
+    unloaded = unloaded_anchors(result)
+    for name in _moving_channels(exported):
+        spectrum = result.spectra[:, result.channels.index(name)]
+        variance, square = np.trapezoid([spectrum, spectrum**2], result.omega)
+        # For a single mode this is 1 / (ζ ω), the time in which its response builds up.
+        if 2 * np.pi * square > 2 * _transient(exported) * variance**2:
+            reasons[name] = "an almost undamped resonance does not build up in the simulation"
+        elif name in unloaded:
+            reasons[name] = "only the FMU has the kink of an unloaded anchor"
+    return reasons
 
 
 def _not_simulated(exported: Exported) -> str:
@@ -175,8 +211,8 @@ def simulate_load_case(
     """Simulate one period of the internal sea and wind per seed, and compare it with `analyse`."""
     known = exported.linearised.result.statistics
     outputs = {v.channel: v.name for v in exported.description.of_kind("output")}
-    moving = (known.names[k] for k in compared_channels(known.names, known.units, known.std))
-    known = known.select([name for name in moving if name in outputs])
+    left_out = _incomparable(exported)
+    known = known.select([name for name in _moving_channels(exported) if name not in left_out])
     step = min(2 * exported.description.part, STEP)  # an elastic rotor needs 20 samples a second
     count, means, moments = round(REPEAT_PERIOD / step), [], []
     with Runner(path) as runner:

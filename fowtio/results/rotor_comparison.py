@@ -122,9 +122,10 @@ def compare_flexible_rotor(
     Returns
     -------
     RotorComparison or None
-        None when no turbine from linearisation files keeps blades or drivetrain.
+        None unless a turbine from linearisation files keeps blades or drivetrain in open loop.
     """
-    item = next((i for i in loads if not i.point.system.aeroelastic and _rotor_dofs(i.point)), None)
+    held = (i for i in loads if not {*ROTOR_SIGNALS} & {*i.point.system.dofs})
+    item = next((i for i in held if not i.point.system.aeroelastic and _rotor_dofs(i.point)), None)
     if item is None:
         return None
     full, drive = item.channels, item.response.excitation

@@ -89,7 +89,7 @@ class MatrixChannels:
     """The channels of a turbine that is given by its matrices, like those of `AeroelasticTurbine`.
 
     The structure with a rigid rotor gives the inertia and the weight in each section. All other
-    loads that the matrices put on the platform are taken to act on the nacelle.
+    loads that the matrices put on the platform, except the drag of the tower, act on the nacelle.
 
     Attributes
     ----------
@@ -130,15 +130,34 @@ def matrix_channels(
             (turbine.stiffness, own.stiffness - turned),
         )
     )
-    force = np.append(turbine.force, own.force + channels.transfer @ turbine.force[:6])
+    drag = turbine.tower_drag * _drag_below(channels, turbine, structure)
+    force = np.append(turbine.force, own.force + channels.transfer @ turbine.force[:6] - drag)
     wind = turbine.wind_inputs.T
+    by_wind = channels.transfer @ wind[:6]
+    if turbine.wind_speed:
+        by_wind[:, 0] -= 2 * drag / turbine.wind_speed
     return MatrixChannels(
         turbine.dofs,
         turbine.point,
         channels,
         LinearLoads(force=force, mass=mass, damping=damping, stiffness=stiffness),
-        np.vstack([wind, channels.transfer @ wind[:6]]),
+        np.vstack([wind, by_wind]),
     )
+
+
+def _drag_below(
+    channels: TurbineChannels, turbine: TurbineMatrices, structure: TurbineStructure
+) -> NDArray:
+    """Return the part (c,) of channels that a uniform unit drag of the tower does not cause.
+
+    That is what the drag below each section would add if it acted on the nacelle.
+    """
+    tower = structure.tower
+    below = np.clip((channels.heights - tower.base_height) / tower.length, 0.0, 1.0)
+    centre = tower.base_height + below * tower.length / 2
+    loads = below[:, None] * (np.eye(6)[0] + np.outer(centre, np.eye(6)[4]))
+    loads = loads @ turbine.frame.motion(PLATFORM_DOFS)
+    return (channels.transfer * loads).sum(axis=1) * np.isfinite(channels.heights)
 
 
 def _by_position(state: MeanState, selection: NDArray, load: NDArray) -> NDArray:

@@ -14,7 +14,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from model.conventions import PLATFORM_DOFS, move_force, rotation, skew
+from model.conventions import PLATFORM_DOFS, move_force, rigid_mass, rotation, skew
 from model.dynamics.dofs import reindex
 from model.linearisation.state_space import Linearisation
 from model.linearisation.turbine import input_columns, mechanical_dofs, output_index
@@ -92,7 +92,7 @@ class LoadInputs:
         out[:, :6] = self.accelerations("ED Platform [XYZ] (force|moment)")
         if self.modes:
             couples = self._couples("Tower" if self.columns("ED Tower") else "Nacelle", "Platform")
-            weights = np.diag(out)[:6, None] ** -0.5
+            weights = np.abs(np.diag(out))[:6, None] ** -0.5
             slopes = np.linalg.pinv(weights * out[tower, :6].T) @ (weights * couples[:6])
             out[:, tower] = couples @ np.linalg.pinv(slopes)
         for dof in _DRIVES.keys() & set(self.dofs):
@@ -134,22 +134,25 @@ class LoadInputs:
             return None
         return body if np.abs((body - body.T) / np.outer(size, size)).max() < 0.01 else None
 
-    def tower_base_error(self, below: NDArray, base_height: float) -> float:
-        """Return the relative error of the turbine's mass, if `below` (6, 6) is the rest of M.
+    def mass_above(self, base_height: float) -> NDArray:
+        """Return the mass matrix (6, 6) of the upright turbine, whatever its support is.
 
-        The tower-base loads among the outputs measure the inertia above the base. Without them
-        the error is zero.
+        The tower-base loads measure its inertia. Rows for which they are not outputs are NaN.
         """
-        rows, errors = self.mass_rows[:6].copy(), [0.0]
-        rows[:, :6] -= below
-        rows = move_force(rows.T @ np.kron(np.eye(2), self.axes), [0.0, 0.0, base_height]).T
         loads, inverse = self.columns("ED Platform [XYZ] (force|moment)"), self.inverse_mass[:, :6]
-        for k, motions in ((0, [0, 4]), (4, [0, 4]), (1, [1, 3]), (3, [1, 3])):
-            if (index := output_index(self.record, TOWER_BASE_LOADS[k])) is not None:
-                residual = KILO * self.record.D[index, loads] + rows[k] @ inverse
-                error = np.linalg.solve(inverse[:6].T, residual)
-                errors += list(np.abs(error[motions] / rows[k, motions]))
-        return max(errors)
+        outputs = np.full((6, 6), np.nan)
+        for k, channel in enumerate(TOWER_BASE_LOADS):
+            if (index := output_index(self.record, channel)) is not None:
+                outputs[k] = KILO * self.record.D[index, loads]
+        outputs[3:5] += base_height * np.array([-outputs[1], outputs[0]])
+        turn = np.kron(np.eye(2), self.axes)
+        flexible = turn.T @ self.mass_rows[:6, 6:] @ inverse[6:]
+        rows = -(outputs + flexible) @ np.linalg.inv(inverse[:6]) @ turn
+        # Heave hardly couples with the tower modes, so its column has the least rounding error.
+        centre = np.nan_to_num([-rows[4, 2], rows[3, 2], rows[0, 4]]) / rows[0, 0]
+        mass = rigid_mass(rows[2, 2] if np.isfinite(rows[2, 2]) else rows[0, 0], centre)
+        mass[3:, 3:] = rows[3:, 3:]
+        return np.where(np.isnan(rows), np.nan, mass)
 
     def geometry(self) -> dict[str, Any]:
         """Return what the inputs reveal of the fields of `TurbineGeometry`."""

@@ -120,7 +120,7 @@ class MeanLoads:
         theorem 2 T = U ∂T/∂U + Ω ∂T/∂Ω. A platform that rolls about the shaft changes Ω.
         """
         files, hub = self.separation.files, self.separation.hub
-        if not files.free[:6].all():
+        if not files.free[:6].all() or files.input_point(WIND) is None:
             return np.nan
         spin = np.concatenate([np.cross(hub.hub, hub.axis), hub.axis])
         by_speed = -hub.axis @ self.damping[:3, :6] @ spin

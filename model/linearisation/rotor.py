@@ -75,9 +75,8 @@ class FreeRotor:
         assert rigid.controls is not None
         along = hub.thrust_row * np.isin(rigid.dofs, PLATFORM_DOFS[:3])
         along /= along @ along
-        # What the mean force has beyond the thrust is the drag of the tower, which grows with U².
-        drag = rigid.force[0] - self.thrust * hub.axis[0]
-        by_wind = along @ rigid.wind_force - 2 * drag / rigid.wind_speed * hub.axis[0]
+        drag_slope = 2 * rigid.tower_drag / rigid.wind_speed
+        by_wind = along @ rigid.wind_force - drag_slope * hub.axis[0]
         return float(by_wind), float(along @ rigid.controls.force[0])
 
     def derivatives(self, torque_ratio: float) -> RotorDerivatives:

@@ -31,6 +31,8 @@ MIN_RELAXATION = 0.05
 STALLED_AFTER = 30  # updates
 INITIAL_RADIUS = 0.2  # change of a principal variance over the largest one
 _NODE, _WEIGHT = np.sqrt(3.0), 1 / 6  # outer points of the Gauss-Hermite rule
+_DEVIATIONS = np.linspace(-4, 4, 17)  # standard deviations, for tensions with a kink
+_PROBABILITY = np.exp(-(_DEVIATIONS**2) / 2) / np.exp(-(_DEVIATIONS**2) / 2).sum()
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -140,6 +142,37 @@ class QuasiStaticMooring(Force):
             gradient=expected(state.tension_gradient, state.anchor_tension_gradient),
         )
 
+    def with_unloaded_anchors(self, restoring: MeanRestoring) -> MeanRestoring:
+        """Return the mean and variance of anchor tensions that friction reduces to zero at times.
+
+        Three points do not resolve this kink, and the mean slope would give up to 15 % too little
+        standard deviation. Such a tension gets the slope that reproduces its variance.
+        """
+        fairlead, anchor = np.split(restoring.gradient, 2, axis=1)
+        spread = fairlead @ restoring.covariance
+        std = np.sqrt(np.abs((spread * fairlead).sum(axis=-1)))
+        fairlead_mean, anchor_mean = np.split(restoring.tension, 2, axis=1)
+        # The anchor tension varies up to 1.5 times as much as that at the fairlead.
+        near_zero = (self.system.seabed_friction > 0) & (anchor_mean < 6 * std)
+        lines = np.flatnonzero(near_zero.any(axis=0))
+        if not len(lines):
+            return restoring
+        std = np.where(std > 0, std, np.inf)
+        directions = (spread / std[..., None])[:, lines].swapaxes(0, 1)
+        offsets = restoring.mean + np.multiply.outer(_DEVIATIONS, directions)
+        values = np.zeros((len(_DEVIATIONS), *std.shape))
+        tension = mooring_state(self.system, offsets).anchor_tension
+        values[..., lines] = np.einsum("nkbk->nbk", tension[..., lines])
+        mean = np.tensordot(_PROBABILITY, values, 1)
+        ratio = np.sqrt(np.tensordot(_PROBABILITY, (values - mean) ** 2, 1)) / std
+        kinked = near_zero & (values.min(axis=0) == 0)
+        anchor = np.where(kinked[..., None], ratio[..., None] * fairlead, anchor)
+        return replace(
+            restoring,
+            tension=np.hstack([fairlead_mean, np.where(kinked, mean, anchor_mean)]),
+            gradient=np.hstack([fairlead, anchor]),
+        )
+
 
 @dataclass(frozen=True, eq=False)
 class _Coefficients:
@@ -200,7 +233,7 @@ class _AveragedMooring(LinearisedForce):
         return np.maximum(np.maximum(shift, spread) / size, tension)
 
     def result(self, motion: Motion, coefficients: _Coefficients) -> MeanRestoring:
-        return coefficients.restoring.about(motion.mean)
+        return self.force.with_unloaded_anchors(coefficients.restoring.about(motion.mean))
 
     def _std(self, covariance: np.ndarray) -> np.ndarray:
         """Return the two largest principal standard deviations (b, 2) of the scaled motion."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import product
 
 import numpy as np
@@ -88,13 +89,21 @@ class TensionTable:
         )
 
     def _mean_slope(self, mean: NDArray, covariance: NDArray) -> NDArray:
-        """Return the slopes (k, 6) averaged over a Gaussian motion, (6,) and (6, 6)."""
+        """Return the slopes (k, 6) averaged over a Gaussian motion, (6,) and (6, 6).
+
+        As in `QuasiStaticMooring`, the slope of an anchor that is unloaded gives its variance.
+        """
         variance, axes = np.linalg.eigh(self.motion @ covariance @ self.motion.T)
         nodes, weights = np.polynomial.hermite_e.hermegauss(_NODES)
         spread = axes * np.sqrt(np.maximum(variance, 0.0))
         points = self.motion @ mean + np.array(list(product(nodes, nodes))) @ spread.T
-        slopes = [self._tangent(point)[1] for point in points]
-        return np.average(slopes, axis=0, weights=np.outer(weights, weights).ravel())
+        values, slopes = map(np.array, zip(*map(self._tangent, points), strict=True))
+        expected = partial(np.average, axis=0, weights=np.outer(weights, weights).ravel())
+        slope, variance = expected(slopes), expected((values - expected(values)) ** 2)
+        linear = np.einsum("ki,ij,kj->k", slope, covariance, slope)
+        unloaded = (values.min(axis=0) <= 0) & (linear > 0)
+        slope[unloaded] *= np.sqrt(variance[unloaded] / linear[unloaded])[:, None]
+        return slope
 
     def _tangent(self, at: NDArray) -> tuple[NDArray, NDArray]:
         """Return the tensions (k,) and their slopes (k, 6) at a horizontal offset (2,)."""

@@ -18,8 +18,9 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model import fourier
+from model.dynamics.excitation import Excitation
 from model.rotor.cycles import record_damage, transition_damage
-from model.rotor.records import Records
+from model.rotor.records import Records, random_records
 from model.rotor.response import ROTOR_SIGNALS, THRUST, NacelleMotion, RotorResponse
 from model.rotor.simulation import ControlledRotor, RotorStep
 from model.rotor.tangent import TangentRotor, tangent_rotor
@@ -47,6 +48,9 @@ class RotorInWind:
     wind_factor, thrust_factor : float
         On the variation of the relative wind and on the thrust. They adapt the coefficients of the
         upright, rigid rotor to the mean state of the turbine.
+    refinement : int
+        Divides the time step. The default overestimates blade-passing thrust by up to 7 %, which
+        matters unless a model of the blades supplies that.
     """
 
     rotor: ControlledRotor
@@ -54,6 +58,11 @@ class RotorInWind:
     within: float
     wind_factor: float = 1.0
     thrust_factor: float = 1.0
+    refinement: int = 1
+
+    def records(self, spectra: Excitation, realisations: int, seed: int) -> list[Records]:
+        """Return groups of random records at the time step of this rotor."""
+        return random_records(spectra, realisations, seed, self.rotor.time_scale, self.refinement)
 
     @cached_property
     def tangent(self) -> TangentRotor:

@@ -75,26 +75,27 @@ class Records:
 
 
 def random_records(
-    spectra: Excitation, realisations: int, seed: int, time_scale: float = 1.0
+    spectra: Excitation, realisations: int, seed: int, time_scale: float = 1.0, refinement: int = 1
 ) -> list[Records]:
     """Return `GROUPS` independent groups of records with the spectra of one load case.
 
     The number of realisations is rounded up to equal groups of pairs. Turbulence that is slower
-    than a record changes its mean wind speed.
+    than a record changes its mean wind speed. `refinement` divides the time step.
     """
-    lines = fourier.harmonics(STEPS, STEP * time_scale)
+    count, step = STEPS * refinement, STEP * time_scale / refinement
+    lines = fourier.harmonics(count, step)
     waves = fourier.spectral_amplitudes(lines, spectra.omega, spectra.wave_spectrum.T).T
     wind = _wind_amplitudes(lines, spectra.omega, spectra.wind_spectrum)
     waves, wind = waves[..., None].astype(np.float32), wind[:, None].astype(np.float32)
-    groups = []
+    groups, pairs = [], math.ceil(realisations / GROUPS / 2)
     for group in range(GROUPS):
-        of_wind, of_waves, weights = _phasors(math.ceil(realisations / GROUPS / 2), seed, group)
+        of_wind, of_waves, weights = _phasors(len(lines), pairs, seed, group)
         # A shift over the harmonics gives each heading other phases.
         shifted = (np.arange(len(lines)) + 23 * np.arange(len(waves))[:, None]) % len(lines)
         groups.append(
             Records(
-                step=STEP * time_scale,
-                count=STEPS,
+                step=step,
+                count=count,
                 waves=waves * of_waves[shifted],
                 wind=wind * of_wind,
                 weights=weights,
@@ -110,10 +111,10 @@ def _wind_amplitudes(lines: NDArray, omega: NDArray, spectrum: NDArray) -> NDArr
 
 
 @lru_cache(maxsize=2 * GROUPS)  # every simulation of an analysis has the same phases
-def _phasors(pairs: int, seed: int, group: int) -> tuple[NDArray, NDArray, NDArray]:
+def _phasors(lines: int, pairs: int, seed: int, group: int) -> tuple[NDArray, NDArray, NDArray]:
     """Return the phasors (f, c) of wind and waves, and the weights (c,), of c = 2 pairs records."""
     rng = np.random.default_rng([seed, group])
-    both = fourier.random_phasors(rng, (2, STEPS // 2 + 1, pairs)).astype(np.complex64)
+    both = fourier.random_phasors(rng, (2, lines, pairs)).astype(np.complex64)
     both[0, :_SLOW_HARMONICS], weights = _selected_turbulence(rng, pairs)
     both = np.stack([both, -both], axis=-1).reshape(2, -1, 2 * pairs)
     weights = np.repeat(weights / 2, 2)

@@ -46,7 +46,6 @@ from model.rotor.closed_loop import (
 )
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
-from model.rotor.records import random_records
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse, turbine_with_signals, with_idle_dofs
 from model.rotor.simulation import ControlledRotor
 from model.rotor.tangent import MeanController
@@ -191,7 +190,7 @@ def _at_fixed_hub(
     count, seed = settings.realisations, settings.seed
 
     def simulate() -> tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray]:
-        groups = random_records(spectra, count, seed, in_wind.rotor.time_scale)
+        groups = in_wind.records(spectra, count, seed)
         samples = [sample_at_rest(in_wind, records) for records in groups]
         signals = rotor_statistics(samples)
         errors = np.array([s.mean - signals.mean for s in samples]) / np.sqrt(len(samples) - 1)
@@ -320,6 +319,7 @@ class _ClosedLoop:
 
     def _simulate(self, wind_factor: float = 1.0, thrust_factor: float = 1.0) -> ControlledPoint:
         in_wind = RotorInWind(
+            refinement=1 if self.model.aerodynamics else 2,
             rotor=self.rotor,
             speed=wind_factor * self.speed,
             within=self.within,

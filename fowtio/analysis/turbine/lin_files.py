@@ -82,19 +82,6 @@ class LinFiles:
         # Half a unit of the last digit, uniformly distributed, on a typical leading digit of 2
         return 0.15 * 10.0 ** -next(exact, 16)
 
-    @property
-    def is_ill_conditioned(self) -> bool:
-        """Whether the files have four digits or fewer, and a tower without a mass below it.
-
-        A deflected tower then accelerates its base by 0.3 to 0.4 of its top; a spar has 0.17.
-        """
-        dofs, positions, rates = mechanical_dofs(self.records[0])
-        if not {"surge", "tower_fa1"} <= set(dofs) or self.rounding < 1e-4:
-            return False
-        mode = dofs.index("tower_fa1")
-        base, top = self.records[0].A[[rates[0], rates[mode]], positions[mode]]
-        return bool(abs(base) > 0.25 * abs(top))
-
     def blade_pitch(self, default: float) -> float:
         """Return the blade pitch [rad] at the operating point, of an input or an output."""
         record = self.records[0]
@@ -152,7 +139,8 @@ def entry_records(entry: LinearisationEntry) -> list[Linearisation]:
                 record.source,
                 expected=f"a linearisation at {entry.wind_speed:g} m/s, as in the study",
                 found=f"{speed:g} m/s in its header",
-                hint="Change WindSpeed or LinFiles in the table of NLin",
+                hint="Change WindSpeed or LinFiles in the table of NLin. With wind shear, RefHt of"
+                " InflowWind must be the hub height",
             )
         if abs(record.rotor_speed - first.rotor_speed) > SPEED_TOLERANCE * first.rotor_speed:
             name = Path(first.source).name
@@ -174,15 +162,9 @@ def written_mass(record: Linearisation) -> np.ndarray | None:
 
 
 def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
-    """Yield alerts for too few digits, omitted states, and azimuths that do not average out."""
+    """Yield alerts for omitted states, and for azimuths that do not average out."""
     records, name = files.records, files.name
     first = records[0]
-    if files.is_ill_conditioned:
-        yield files.warning(
-            "four digits are too few for a turbine without a platform; its damping is uncertain,"
-            " and so are the natural periods unless EDFile gives the masses",
-            f"Linearise with {files.advice('OutFmt ES17.9E3', 'MdlOrder 2')}.",
-        )
     prefixes = {state.split()[0] for state in first.state_names}
     if frozen := [module for prefix, module in _FROZEN.items() if prefix in prefixes]:
         yield Alert(
@@ -192,7 +174,8 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
             remedy="Linearise without dynamic wake, unsteady aerofoils, dampers and SubDyn.",
         )
     left = abs(np.mean([np.exp(1j * blades * r.azimuth) for r in records]))
-    if first.rotor_speed >= 0.01 and left >= 0.02:  # one file of 36 is missing: 0.028
+    # OpenFAST misses an azimuth by a time step or two. One missing file leaves 1 / (files found).
+    if first.rotor_speed >= 0.01 and left >= min(0.1, 0.7 / len(records)):
         what = "there is one azimuth" if len(records) == 1 else "azimuths are not equally spaced"
         yield Alert(
             severity=WARNING,

@@ -42,6 +42,10 @@ MAX_ADJUSTMENT = 0.35  # another tower under the same rotor; more is another tur
 NEGLIGIBLE = 1e-3
 FLOATER_RTOL = 0.2  # of a stiffness; it changes a natural period by 10 %
 SLOWEST_HELD = 0.5  # rad/s; a softer degree of freedom cannot be condensed statically
+STEADY_BLADES = 3.0  # m/s² at their tips; an undeflected blade has 10 to 50
+PITCH_STEP = 0.01  # rad
+IDLING = 0.1  # rad/s
+WIND_RTOL = 0.25  # of a thrust or its derivative, between two ways to obtain it
 
 Floater = Callable[[Sequence[float]], Sequence[ConstantMatrices]]
 """Returns the parts of a floater about the origin, the platform first, at an offset (6,)."""
@@ -90,7 +94,8 @@ class LinearisedTurbine:
         removed = self._removed_parts()
         contents = CONTENTS[self._masses[1].contents]
         names = "; ".join(part.name for part in removed) or "nothing"
-        notes = [f"contains {contents}; removed: {names}", *self._notes, *self._floater_alerts()]
+        notes = [f"contains {contents}; removed: {names}", *self._notes]
+        notes += [*self._floater_alerts(), *self._wind_alerts()]
         notes = [f"{self.files.name}: {n}" if isinstance(n, str) else n for n in notes]
         notes += record_alerts(self.files, self._known.structure.rotor.blades)
         return TurbinePoint(
@@ -102,7 +107,8 @@ class LinearisedTurbine:
         """The turbine with its generator free, for a closed loop."""
         derivatives, turbine = self._derivatives, self._matrices
         needed = {
-            "a free generator": GENERATOR in turbine.dofs,
+            "a turning rotor with a free generator": turbine.rotor_speed
+            and GENERATOR in turbine.dofs,
             "the blade pitch as an input": turbine.controls is not None,
             "the generator torque as an input": derivatives.input_point(TORQUE) is not None,
         }
@@ -111,6 +117,14 @@ class LinearisedTurbine:
             raise ValueError(
                 f"a closed loop needs {' and '.join(missing)} in {self.files.name}; linearise with"
                 f" GenDOF True and {advice}"
+            )
+        if self._blades_accelerate and not self._has_blade_masses:
+            advice = self.files.advice(
+                "CalcSteady True, or name EDFile and leave MassMatrix at auto", "CalcStdy True"
+            )
+            raise ValueError(
+                f"the flexible blades in {self.files.name} are not in equilibrium, which distorts"
+                f" the effect of the blade pitch in a closed loop; linearise with {advice}"
             )
         by_torque = reindex(self._separation.forces[:, TORQUE], derivatives.dofs, turbine.dofs)
         return FreeRotor(
@@ -151,13 +165,40 @@ class LinearisedTurbine:
         return Derivatives(mean, files.entry.wind_speed, files.rounding)
 
     @cached_property
+    def _file_masses(self) -> list[np.ndarray]:
+        """The mass matrices of the records; empty if those of the study are to be used."""
+        files = self.files
+        # Load inputs give only combinations of the equations of flexible blades.
+        replaceable = self._known.elastodyn is not None and files.entry.mass == "auto"
+        if replaceable and files.inputs.complete and files.inputs.modes and self._blades.any():
+            return []
+        return files.masses
+
+    @cached_property
+    def _blades(self) -> np.ndarray:
+        """Whether each of the q degrees of freedom is a collective blade mode."""
+        return np.array([dof.endswith("_collective") for dof in self._derivatives.dofs])
+
+    @property
+    def _blades_accelerate(self) -> bool:
+        acceleration = self._derivatives.mean_acceleration
+        if acceleration is None:
+            return bool(self._blades.any())
+        return bool((np.abs(acceleration[self._blades]) > STEADY_BLADES).any())
+
+    @property
+    def _has_blade_masses(self) -> bool:
+        """Whether the inertia forces of the blades are known at any blade pitch."""
+        return not self._file_masses and self._derivatives.mean_acceleration is not None
+
+    @cached_property
     def _masses(self) -> tuple[Separation, Below]:
         """The files with the expected mass matrix of the turbine, and the masses below it."""
         files = self._derivatives
         dofs, r = files.rigid_dofs, len(files.rigid_dofs)
         point, azimuth = files.point[:r], self.files.records[0].azimuth
         expected = self._known.mass(dofs, point, azimuth)
-        masses = self.files.masses or self._known.masses(self.files)
+        masses = self._file_masses or self._known.masses(self.files)
         mass = mean_mass(self.files.records, masses, self._known.structure.rotor.blades)
         mass = files.extended(mass, 0, 1)
         locked = ~np.outer(files.free[:r], files.free[:r])
@@ -169,7 +210,7 @@ class LinearisedTurbine:
             mass_slopes=self._known.mass_slopes(dofs, point, azimuth),
             support_mass=np.zeros((6, 6)),
         )
-        if self.files.masses:
+        if self._file_masses:
             support = mass[:6, :6] - expected[:6, :6]
             if _relative_size(support, expected[:6, :6]) < SAME_MASS:
                 support = np.zeros((6, 6))
@@ -262,7 +303,7 @@ class LinearisedTurbine:
         """The files with the mass matrix of the turbine that was linearised."""
         expected = self._masses[0]
         fitted, r = expected.with_fitted_mass(), len(self._derivatives.rigid_dofs)
-        if self.files.masses:  # their sum is known
+        if self._file_masses:  # their sum is known
             change = fitted.mass[:6, :6] - expected.mass[:6, :6]
             fitted = replace(fitted, support_mass=fitted.support_mass - change)
         point = self._derivatives.point[:r]
@@ -271,7 +312,7 @@ class LinearisedTurbine:
         if difference > MAX_ADJUSTMENT:
             raise ValueError(
                 f"the masses of the turbine in {self.files.name} differ from those of the study by"
-                f" {difference:.0%}; use files and ElastoDyn input (EDFile) of the same turbine"
+                f" {difference:.0%}; name the ElastoDyn input (EDFile) that made the files"
             )
         if difference > SAME_MASS and self._known.structure.rotor.blades > 2:
             text = (
@@ -279,6 +320,8 @@ class LinearisedTurbine:
                 f" {difference:.0%}. Load cases with these files use the linearised turbine"
             )
             remedy = "Check that the files and ElastoDyn's input are of the same tower and rotor."
+            if self._known.elastodyn is None:
+                remedy = "If all files are of one turbine, their masses are uncertain; name EDFile."
             self._notes.append(self.files.warning(text, remedy))
         return fitted
 
@@ -291,7 +334,8 @@ class LinearisedTurbine:
         forces = separated.forces * files.free[:, None]
         controls = None
         if files.input_point(PITCH) is not None:
-            controls = ControlInputs.of_pitch(self.files.blade_pitch(np.nan), forces[:, PITCH])
+            by_pitch = forces[:, PITCH] + self._inertia_by_pitch() * files.free
+            controls = ControlInputs.of_pitch(self.files.blade_pitch(np.nan), by_pitch)
         return TurbineMatrices(
             dofs=files.dofs,
             mass=separated.mass,
@@ -306,18 +350,45 @@ class LinearisedTurbine:
             source=self.files.name,
         )
 
+    def _inertia_by_pitch(self) -> np.ndarray:
+        """Return the change (q,) of the inertia forces M a as the pitch turns the blade modes."""
+        files, known = self._derivatives, self._known
+        if not (self._blades_accelerate and self._has_blade_masses):
+            return np.zeros(len(files.dofs))
+        ahead, behind = (
+            mean_mass(
+                self.files.records, known.masses(self.files, step), known.structure.rotor.blades
+            )
+            for step in (PITCH_STEP, -PITCH_STEP)
+        )
+        return files.extended((ahead - behind) / (2 * PITCH_STEP), 0, 1) @ files.mean_acceleration
+
+    @cached_property
+    def _is_ill_conditioned(self) -> bool:
+        """Whether the files have four digits or fewer, and a tower without a mass below it."""
+        files = self.files
+        has_tower = {"surge", "tower_fa1"} <= set(files.inputs.dofs)
+        return has_tower and files.rounding >= 1e-4 and self._masses[1].contents == "turbine"
+
     @cached_property
     def _damping(self) -> np.ndarray:
         """The damping (q, q) of the turbine alone."""
         files, separated = self._derivatives, self._separation
         damping, r = np.array(self._unseparated.damping), len(files.rigid_dofs)
+        if self._is_ill_conditioned:
+            text = (
+                "four digits are too few for a turbine without a platform; its damping and the"
+                " stiffness of its tower are uncertain, and so are its masses without EDFile"
+            )
+            advice = self.files.advice("OutFmt ES17.9E3", "MdlOrder 2")
+            self._notes.append(self.files.warning(text, f"Linearise with {advice}."))
         if files.wind_speed == 0:
             self.candidates.damping.append(_symmetric(self._total_damping))
             # In calm air, only gyroscopic terms involve the platform motions.
             tower = damping[6:r, 6:r].copy()
             damping[:r, :r] -= _symmetric(damping[:r, :r])
             damping[6:r, 6:r] = tower
-        elif files.is_supported and self.files.is_ill_conditioned:
+        elif files.is_supported and self._is_ill_conditioned:
             damping[:6, :6] = self._estimated_damping()
             damping[6:r, [0, 4]] = damping[[0, 4], 6:r].T  # fore-aft damping is nearly symmetric
         elif files.is_supported and not separated.measured[files.free[:6]].all():
@@ -385,8 +456,12 @@ class LinearisedTurbine:
         wind_force = self._unseparated.wind_force
         if self._derivatives.input_point(WIND) is None:
             wind_force = self._damping[:, 0]  # moving upwind is the same as more wind
-            if self._derivatives.wind_speed:
-                self._notes.append("no wind input; the wind force follows from the surge damping")
+            text = "no wind input; the wind force follows from the surge damping"
+            if self._derivatives.wind_speed and self.files.links(FAST7):
+                text += ", which in FAST v7 can be only half of it, and so can responses to wind"
+                self._notes.append(self.files.warning(text, "Linearise with Disturbnc 1."))
+            elif self._derivatives.wind_speed:
+                self._notes.append(text)
         return MeanLoads(
             separation=self._separation,
             damping=self._damping,
@@ -473,7 +548,13 @@ class LinearisedTurbine:
         loads, separated, files = self._mean_loads, self._separation, self._derivatives
         force, thrust, torque = self._mean_load
         turbine = replace(
-            self._unseparated, damping=self._damping, force=force, wind_force=loads.wind_force
+            self._unseparated,
+            damping=self._damping,
+            force=force,
+            wind_force=loads.wind_force,
+            tower_drag=force[0] - loads.model[0] @ [1.0, thrust, torque]
+            if files.wind_speed
+            else 0.0,
         )
         stiffness, r = np.array(turbine.stiffness), len(files.rigid_dofs)
         acceleration = loads.accelerations @ [1.0, thrust, torque]
@@ -538,6 +619,26 @@ class LinearisedTurbine:
                 f"the study replaces the stiffness of the linearised floater: {', '.join(changed)}"
                 " (SI)",
                 "If the floater is the same, check AddCLin, MooringFile, HydroFile and PtfmCM.",
+            )
+
+    def _wind_alerts(self) -> Iterator[Alert]:
+        """Yield a warning if the aerodynamic derivatives contradict the wind speed of the study."""
+        files, turbine, loads = self.files, self._unseparated, self._mean_loads
+        if turbine.rotor_speed < IDLING or self._derivatives.input_point(WIND) is None:
+            return
+        if files.links(FAST7):  # its files do not state the wind speed
+            thrust, expected = loads.rotor_thrust, loads.thrust_from_slopes
+            if abs(thrust - expected) > WIND_RTOL * abs(thrust):
+                yield files.warning(
+                    f"the thrust is {thrust / 1e3:.3g} kN, but at {turbine.wind_speed:g} m/s its"
+                    f" derivatives give {expected / 1e3:.3g} kN",
+                    "Check WindSpeed in table NLin.",
+                )
+        elif files.shear and turbine.wind_force[0] > (1 + WIND_RTOL) * self._damping[0, 0]:
+            yield files.warning(
+                "a change of the wind input acts more strongly than a surge velocity, so the wind"
+                " at the hub is faster than WindSpeed",
+                "Linearise with RefHt of InflowWind at the hub height.",
             )
 
     def _removed_parts(self) -> tuple[ConstantMatrices, ...]:

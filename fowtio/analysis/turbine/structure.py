@@ -37,7 +37,6 @@ from model.structure.turbine import (
     structural_matrices,
 )
 
-TOWER_BASE_RTOL = 0.03  # of the turbine's mass; 0.1 % of a semisubmersible with its added mass
 TOWER_RTOL = 0.1  # of its stiffness; gravity and air change it by up to 5 %
 ROUNDING = 5e-4  # of a number with four digits
 _STEP = 1e-4  # m, for derivatives
@@ -107,12 +106,12 @@ class KnownTurbine:
             slopes[..., k] = (self.mass(dofs, point + step, azimuth) - mass) / _STEP
         return slopes
 
-    def masses(self, files: LinFiles) -> list[np.ndarray]:
+    def masses(self, files: LinFiles, more_pitch: float = 0.0) -> list[np.ndarray]:
         """Return the turbine's mass matrix in the degrees of freedom of each record."""
         pitch = files.blade_pitch(np.nan)
         if np.isnan(pitch):
             pitch = self._blade_pitch(files)
-        return [self._record_mass(record, pitch) for record in files.records]
+        return [self._record_mass(record, pitch + more_pitch) for record in files.records]
 
     def _record_mass(self, record: Linearisation, pitch: float) -> np.ndarray:
         free, positions, _ = mechanical_dofs(record)
@@ -155,7 +154,7 @@ def tower_alerts(files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine)
         yield files.warning(
             f"the tower's fore-aft stiffness is {ratio:.1f} times that of"
             f" {known.elastodyn.path.name}",
-            "Name the ElastoDyn input (EDFile) or the deck (LinDeck) that made the files.",
+            "Load cases with these files use their stiffness. Check that the towers are the same.",
         )
 
 
@@ -289,23 +288,26 @@ def _turbine_mass(
     inputs, tower = files.inputs, bare.tower
     turn = platform_rotation(PLATFORM_DOFS + inputs.modes, inputs.axes)
     free = np.diag(files.mass) > 0
-    left = (files.mass[0, 0] - candidates[-1].mass(inputs.point)[0, 0]) / 1e3
-    reason = f"the remaining {left:.4g} t do not have the mass distribution of a turbine"
-    for below in (candidate.mass(inputs.point) for candidate in candidates):
-        mass = by_symmetry(turn.T @ (files.mass - below) @ turn, free, bare)
-        if not is_turbine_mass(mass, tower.top_height):
-            continue
-        error = inputs.tower_base_error(below[:6, :6], tower.base_height) if inputs.complete else 0
-        if error < TOWER_BASE_RTOL:
+    masses = [
+        by_symmetry(turn.T @ (files.mass - below.mass(inputs.point)) @ turn, free, bare)
+        for below in candidates
+    ]
+    if inputs.complete:
+        above = inputs.mass_above(tower.base_height)
+        if (measured := np.isfinite(above[:, 0]))[[0, 4]].all():
+            masses.insert(0, masses[0].copy())
+            masses[0][:6, :6] = by_symmetry(np.nan_to_num(above), measured, bare)
+    for mass in masses:
+        if is_turbine_mass(mass, tower.top_height):
             # The heave entry has the least added mass, and so the least error from four digits.
             if np.ptp(np.diag(mass)[:3]) < ROUNDING * files.mass[0, 0]:
                 mass[range(3), range(3)] = mass[2, 2]
             return (mass + mass.T) / 2
-        reason = f"the remaining inertia contradicts its tower-base loads by {100 * error:.0f} %"
     text = (
-        f"{files.name} contains a platform, but not that of the study: after subtracting it,"
-        f" {reason}. Give PtfmMass, PtfmCM, PtfmIner and PtfmRef as linearised. To analyse another"
-        " platform, name EDFile or LinDeck too. If the files have few digits, change OutFmt"
+        f"{files.name} contains a platform, but not that of the study: after subtracting it, the"
+        f" remaining {masses[-1][0, 0] / 1e3:.4g} t do not have the mass distribution of a turbine."
+        " Give PtfmMass, PtfmCM, PtfmIner and PtfmRef as linearised. To analyse another platform,"
+        " name EDFile or LinDeck too. If the files have few digits, change OutFmt"
     )
     raise CaseError([Problem(text, study.path, files.entry.line)])
 

@@ -150,7 +150,7 @@ def _missing_motions(turbine: TurbineMatrices, names: str) -> str | Alert:
     return Alert(
         severity=WARNING,
         code="missing_motions",
-        message=f"{text} without aerodynamic damping. Their resonant responses are too large.",
+        message=f"{text} without aerodynamic damping or loads. Their responses are unreliable.",
         remedy="Linearise with these degrees of freedom, or leave them out of DOFs.",
     )
 
