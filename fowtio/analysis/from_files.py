@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
+from math import isnan
 from pathlib import Path
 from typing import Any
 
@@ -21,6 +22,7 @@ from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.output import OPENFAST_OUT
+from fowtio.report.quantities import slug
 from fowtio.study.case import STUDY_FILE, LinearisationEntry, Study
 from fowtio.study.from_deck import TURBULENCE, find_linearisations, linearisation_rows, paths_below
 from fowtio.study.parts import Parts
@@ -43,7 +45,7 @@ def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, l
     location, path = Path(location), Path(folder) / "study.fowt"
     if path.exists():
         raise FowtioError(f"{path} exists; name another folder")
-    entries, notes = find_linearisations(location)
+    entries, notes = find_linearisations(location, unknown=True)
     formats, files = dict(_formats(location)), [LinFiles(entry) for entry in entries]
     hydro = _chosen("HydroFile", formats, (WAMIT_RADIATION, *HYDRO_FORMATS), notes)
     found = {"mooring": _chosen("MooringFile", formats, MOORINGS, notes)}
@@ -59,11 +61,18 @@ def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, l
     if (needed := missing()).keys() & {"EDFile", "TowerHt", "NLin"}:
         found["elastodyn"] = _chosen("EDFile", formats, (ELASTODYN,), notes)
         needed = missing()
-    in_wind = [entry.files[0] for entry in entries if entry.wind_speed > 0]
+    in_wind = [entry.files[0] for entry in entries if entry.wind_speed != 0]
     if in_wind and all(map(has_free_generator, in_wind)):
         found["controller"] = _chosen("ControllerFile", formats, (DISCON,), notes)
     values = {k: relative_path(v, path.parent) for k, v in (found | {"hydro": hydro}).items() if v}
-    write_file(path, _text(location.resolve().name, values, entries, needed, path.parent))
+    optional = ["AddBLin", "AddBQuad"]
+    if hydro is None:
+        optional += ["WtrDpth", "HydroVolume"]
+        notes.append("give WtrDpth and HydroVolume too, unless the HydroFile states them")
+    if "controller" in found.keys() - values.keys():
+        optional.append("ControllerFile")
+        notes.append("the generator is free; to close the loop, name a DISCON.IN as ControllerFile")
+    write_file(path, _text(location.resolve().name, values, entries, needed, optional, path.parent))
     notes.append("all load cases have Hs 2 m and Tp 8 s; change them")
     notes.append("the platform has no viscous damping yet; give NMembers, AddBQuad or AddBLin")
     if records := [file for file, kind in formats.items() if kind is OPENFAST_OUT]:
@@ -95,16 +104,23 @@ def _text(
     found: Mapping[str, Path],
     entries: tuple[LinearisationEntry, ...],
     needed: Collection[str],
+    optional: Collection[str],
     folder: Path,
 ) -> str:
     known = {item.name: item.key for item in STUDY_FILE.items().values()}
-    names = [name for name in (*needed, "AddBLin", "AddBQuad") if name in known]
+    names = [name for name in (*needed, *optional) if name in known]
     values: dict[str, Any] = {**dict.fromkeys(known[name] for name in names), **found}
     values |= {"members": [], "linearisations": linearisation_rows(entries, folder)}
     values["states"] = [
-        {"name": f"wind_{speed:g}".replace(".", "p"), "wind_speed": speed, **_SEA}
+        {"name": f"wind_{name}", "wind_speed": speed, **_SEA}
         | {"turbulence": TURBULENCE if speed else None}
-        for speed in [entry.wind_speed for entry in entries] or [0.0]
+        for name, speed in [(_name(entry), entry.wind_speed) for entry in entries] or [("0", 0.0)]
     ]
     text = form_text(STUDY_FILE, f"Floating turbine from the folder {title}", values)
+    text = re.sub(r"(?m)^((?:wind_\S+ +)?)nan {1,5}", r"\1UNKNOWN ", text)
     return re.sub(rf'"DEFAULT"(?= +({"|".join(needed)}) +-)', "UNKNOWN  ", text)
+
+
+def _name(entry: LinearisationEntry) -> str:
+    """Return the wind speed for the name of a load case, or the file's name if it is unknown."""
+    return slug(entry.files[0].stem if isnan(entry.wind_speed) else f"{entry.wind_speed:g}")

@@ -402,7 +402,8 @@ def _value(item: Value, contents: Contents, key: str, line: int | None, written:
     word = "" if written is None else str(written).lower()
     default = None if item.default is REQUIRED else item.default
     is_blank = written is None or (word in contents.blank and word not in item.kind.options)
-    if is_blank and item.default is not REQUIRED:
+    unanswered = word == "unknown" and isinstance(default, float)  # its default would hide that
+    if is_blank and item.default is not REQUIRED and not unanswered:
         return default
     if word == "":
         contents.problem(key, f"{item.name} is missing", line)

@@ -118,10 +118,13 @@ def paths_below(location: Path, pattern: str) -> list[Path]:
     return [p for depth in range(4) for p in sorted(location.glob("[!.]*/" * depth + pattern))]
 
 
-def find_linearisations(location: Path) -> tuple[tuple[LinearisationEntry, ...], list[str]]:
+def find_linearisations(
+    location: Path, *, unknown: bool = False
+) -> tuple[tuple[LinearisationEntry, ...], list[str]]:
     """Return the linearisations below a folder in ascending order of wind speed, with notes.
 
-    Of several at one speed, that of the largest series of sibling folders is taken.
+    Of several at one speed, that of the largest series of sibling folders is taken. With
+    `unknown`, files that state no wind speed come last, with NaN; otherwise they are left out.
     """
     groups: dict[Path, list[Path]] = {}
     for file in paths_below(location, "*.lin"):
@@ -132,7 +135,10 @@ def find_linearisations(location: Path) -> tuple[tuple[LinearisationEntry, ...],
     notes = []
     for pattern in sorted(groups, key=lambda p: (-series[p.parent.parent], -len(groups[p]))):
         files, speed = tuple(groups[pattern]), _header_speed(groups[pattern][0])
-        if speed is None:
+        if speed is None and unknown:
+            entries.append(LinearisationEntry(wind_speed=np.nan, files=files))
+            notes.append(f"{pattern}: its header has no wind speed; give it in NLin and NStates")
+        elif speed is None:
             notes.append(f"{pattern}: left out, its header has no wind speed; add its row to NLin")
         elif any(abs(speed - entry.wind_speed) < SAME_SPEED for entry in entries):
             notes.append(f"{pattern}: left out, another linearisation is at {speed:g} m/s too")
@@ -142,7 +148,8 @@ def find_linearisations(location: Path) -> tuple[tuple[LinearisationEntry, ...],
             count = f"{len(files)} file{'s' * (len(files) > 1)}"
             made = f", made by {deck.name}" if deck else ""
             notes.append(f"linearisation at {speed:g} m/s: {count} {pattern}{made}")
-    return tuple(sorted(entries, key=lambda entry: entry.wind_speed)), notes
+    order = np.argsort([entry.wind_speed for entry in entries], kind="stable")
+    return tuple(entries[k] for k in order), notes
 
 
 def linearisation_rows(entries: Sequence[LinearisationEntry], folder: Path) -> list[dict[str, Any]]:
