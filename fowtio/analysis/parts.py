@@ -146,5 +146,6 @@ def study_turbine(
         gravity=gravity,
         **given(accelerometer=study.geometry.get("accelerometer")),
     )
-    notes = () if deck else (f"structure of the turbine from {elastodyn.path}",)
+    source = f"structure of the turbine from {elastodyn.path}"
+    notes = () if deck else (source, *map(str, elastodyn.replaced))
     return KnownTurbine(structure=structure, elastodyn=elastodyn, notes=notes)

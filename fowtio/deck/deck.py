@@ -342,7 +342,7 @@ def _turbine(primary: InputFile) -> tuple[float, ElastoDyn]:
     if primary.integer("CompElast", 1) == 2:
         names = [f"BDBldFile({k})" for k in (1, 2, 3)]
         beams = [primary.file(n) for n in names if primary.text(n).lower() != "unused"]
-    return gravity, read_elastodyn(path, gravity, beams)
+    return gravity, read_elastodyn(path, gravity, beams, of_deck=True)
 
 
 def _inflow(primary: InputFile) -> InflowWind | None:

@@ -7,7 +7,7 @@ import os
 import re
 from collections.abc import Callable, Sequence
 from functools import lru_cache, wraps
-from pathlib import Path
+from pathlib import Path, PureWindowsPath
 
 import numpy as np
 
@@ -127,6 +127,14 @@ def find_paths(folder: str | Path, name: str) -> tuple[Path, ...]:
 def find_file(folder: str | Path, name: str) -> Path | None:
     """File that a name in an input file refers to, None when there is none; see `find_paths`."""
     return next((p for p in find_paths(folder, glob.escape(name)) if p.is_file()), None)
+
+
+def find_file_or_beside(folder: Path, name: str) -> Path | None:
+    """As `find_file`, or else the file of that name in the folder itself.
+
+    Published files name a folder of their repository, but are copied with that file beside them.
+    """
+    return find_file(folder, name) or find_file(folder, PureWindowsPath(name).name)
 
 
 def _numeric_order(path: Path) -> list[tuple[int, str]]:

@@ -391,3 +391,25 @@ def test_regression_files_of_openfast_without_their_deck(study, tmp_path, name):
     rigid = fowtio.build(replace(fowtio.load(deck), dofs=PLATFORM_DOFS + TOWER_MODES))
     assert found.frequency == pytest.approx(rigid.points[0].modes.frequency, rel=0.01)
     assert found.damping_ratio.min() > -1e-4
+
+
+def test_init_asks_for_a_wind_speed_that_the_files_do_not_state(tmp_path, cli):
+    text = (LIN / "turbine/U11/m.1.lin").read_text()
+    (tmp_path / "rated.lin").write_text(re.sub(r".*Wind Speed:.*", "", text))
+    assert cli("init", tmp_path, "--files", tmp_path).code == 0
+    path = tmp_path / "study.fowt"
+    text = path.read_text()
+    assert re.search(r"UNKNOWN +rated.lin", text)
+    assert {"WtrDpth", "HydroVolume"} <= set(re.findall(r'"DEFAULT" +(\w+)', text))
+    assert cli("check", path).err.count("WindSpeed is 'UNKNOWN'") == 2  # in NLin and NStates
+
+
+def test_tower_and_blade_files_are_found_beside_an_edfile_but_not_in_a_deck(study, tmp_path):
+    folder = shutil.copytree(OC4 / "input", tmp_path / "input")
+    path = fowtio.read_deck(folder / "oc4.fst").elastodyn.path
+    path.write_text(re.sub(r'"(?=\S+" +(Bld|Twr)File)', '"../absent/', path.read_text()))
+    model = fowtio.build(study(FLOATER | {"EDFile": path}))
+    assert sum("beside this one" in str(note) for note in model.source.notes) == 2
+    assert {"elastodyn_blade", "elastodyn_tower"} <= {e.module for e in model.source.inputs}
+    with pytest.raises(fowtio.FormatError, match="an existing file for TwrFile"):
+        fowtio.read_deck(folder / "oc4.fst")

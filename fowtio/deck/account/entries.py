@@ -30,7 +30,7 @@ from fowtio.formats.mooring.moordyn_points import attachment_kind
 from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.input import read_input, unquote
 from fowtio.formats.recording import Recording
-from fowtio.formats.text import find_file, number, read_bytes
+from fowtio.formats.text import find_file, find_file_or_beside, number, read_bytes
 
 UNKNOWN, UNREAD = "unknown", "not read"
 SINGLE_FILES = {
@@ -182,7 +182,9 @@ class _File:
             return read_input(self.path).files("AFNames", "NumAFfiles")
         count = self.values.get(f"num{key(item.name).removesuffix('files')}", 1)  # as NumNStC
         names = [unquote(text) for text in item.values[: int(count)]]
-        return [path for name in names if name and (path := find_file(self.path.parent, name))]
+        alone = self.module == "elastodyn" and all(m != "main" for m, _ in self.deck.files)
+        find = find_file_or_beside if alone or key(item.name) == "perffilename" else find_file
+        return [path for name in names if name and (path := find(self.path.parent, name))]
 
     def column(self, name: str) -> Sequence[object]:
         """Return a column of this file, or else of another file of the deck."""

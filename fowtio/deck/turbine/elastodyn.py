@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -12,7 +12,7 @@ from fowtio.deck.layouts import BLADE, ELASTODYN_MAIN, TOWER
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, Table, gives, read_input
-from fowtio.formats.text import numbers
+from fowtio.formats.text import find_file_or_beside, numbers
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.structure.blade import BLADE_DOFS, BLADE_MODES, Blade
@@ -53,6 +53,8 @@ class ElastoDyn:
         [rad]
     notes : tuple of Problem
         What was noticed or simplified.
+    replaced : tuple of Problem
+        Those of the notes that say where a tower or blade file was found instead.
     """
 
     path: Path
@@ -64,13 +66,14 @@ class ElastoDyn:
     rotor_speed: float
     blade_pitch: float
     files: tuple[Path, ...]
+    replaced: tuple[Problem, ...]
     notes: tuple[Problem, ...] = ()
 
     __repr__ = brief_repr
 
 
 def read_elastodyn(
-    path: str | Path, gravity: float = 9.80665, beams: Sequence[Path] = ()
+    path: str | Path, gravity: float = 9.80665, beams: Sequence[Path] = (), *, of_deck: bool = False
 ) -> ElastoDyn:
     """Return an ElastoDyn deck with its tower and blade files.
 
@@ -81,6 +84,9 @@ def read_elastodyn(
     beams : sequence of Path
         BeamDyn files of the blades, which then have the masses given there, and the stiffness and
         the modes of ElastoDyn's blade file.
+    of_deck : bool
+        The paths of tower and blade files must exist, as in OpenFAST. Otherwise a file of the same
+        name beside this one replaces a missing one.
 
     Raises
     ------
@@ -91,8 +97,19 @@ def read_elastodyn(
     blades = deck.integer("NumBl")
     if not 1 <= blades <= 3:
         raise FormatError(deck.path, deck.line("NumBl"), "1 to 3 blades", deck.text("NumBl"))
-    tower = read_input(deck.file("TwrFile"), TOWER)
-    blade_files = list(beams[:blades]) or [deck.file(f"BldFile({k + 1})") for k in range(blades)]
+    replaced: dict[Path, Problem] = {}
+
+    def named(name: str) -> Path:
+        text = deck.text(name)
+        beside = None if of_deck or not text else find_file_or_beside(deck.path.parent, text)
+        if beside is None or deck.optional_file(name):
+            return deck.file(name)
+        note = f"{text} does not exist, so the file of that name beside this one is used"
+        replaced.setdefault(beside, Problem(note, deck.path, deck.line(name)))
+        return beside
+
+    tower = read_input(named("TwrFile"), TOWER)
+    blade_files = list(beams[:blades]) or [named(f"BldFile({k + 1})") for k in range(blades)]
     structure = TurbineStructure(
         tower=_tower(deck, tower, notes),
         nacelle=_nacelle(deck),
@@ -101,7 +118,7 @@ def read_elastodyn(
         accelerometer=np.array([deck.number(n) for n in ("NcIMUxn", "NcIMUyn", "NcIMUzn")]),
         gravity=gravity,
         reference_point=np.array([deck.number(f"PtfmRef{c}t", 0.0) for c in "xyz"]),
-        blade=_blade(deck, bool(beams), notes),
+        blade=_blade(deck, named, bool(beams), notes),
         drivetrain=Drivetrain(
             generator_inertia=deck.number("GenIner", 0.0),
             gear_ratio=deck.number("GBRatio", 1.0),
@@ -132,7 +149,8 @@ def read_elastodyn(
         rotor_speed=deck.number("RotSpeed") * np.pi / 30,
         blade_pitch=np.radians(deck.number("BlPitch(1)")),
         files=(deck.path, tower.path, *dict.fromkeys(blade_files)),
-        notes=(*notes, *tower.notes),
+        notes=(*notes, *tower.notes, *replaced.values()),
+        replaced=tuple(replaced.values()),
     )
 
 
@@ -270,7 +288,9 @@ def _blade_nodes(deck: InputFile) -> np.ndarray:
     return (np.arange(count) + 0.5) / count
 
 
-def _blade(deck: InputFile, beams: bool, notes: list[Problem]) -> Blade | None:
+def _blade(
+    deck: InputFile, named: Callable[[str], Path], beams: bool, notes: list[Problem]
+) -> Blade | None:
     """Return stiffness and modes of the first blade; None if no mode has usable data.
 
     Faulty data are an error only if ElastoDyn's switch makes their mode free.
@@ -282,7 +302,7 @@ def _blade(deck: InputFile, beams: bool, notes: list[Problem]) -> Blade | None:
     ):
         needed = three and not beams and deck.flag(switch, False)
         try:
-            blade = read_input(deck.file("BldFile(1)"), BLADE)
+            blade = read_input(named("BldFile(1)"), BLADE)
             table = blade.table(header="BlFract", rows=blade.integer("NBlInpSt"))
             _check_stations(table, "BlFract")
             station = table.numbers("BlFract")

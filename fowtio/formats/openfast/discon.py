@@ -15,7 +15,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
-from pathlib import Path, PureWindowsPath
+from pathlib import Path
 
 import numpy as np
 
@@ -24,7 +24,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, tokens
 from fowtio.formats.openfast.native import NativeLibrary
-from fowtio.formats.text import find_file, number, read_lines
+from fowtio.formats.text import find_file_or_beside, number, read_lines
 from model.rotor.controller import (
     PASS,
     Filter,
@@ -96,14 +96,11 @@ def read_discon(path: str | Path) -> Discon:
         feedback=_feedback(file),
         source=str(path),
     )
-    # Published files name a folder of their repository, but are copied with the table beside them.
     name = file.text("PerfFileName", "")
-    names = (name, PureWindowsPath(name).name) if name else ()
-    tables = (find_file(file.path.parent, candidate) for candidate in names)
     return Discon(
         path=file.path,
         controller=controller,
-        performance_file=next(filter(None, tables), None),
+        performance_file=find_file_or_beside(file.path.parent, name) if name else None,
         shutdown_speed=file.number("SD_MaxGenSpd", 0.0) / ratio or None,
     )
 
