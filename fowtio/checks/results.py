@@ -65,7 +65,7 @@ def _more_damping(point: OperatingPoint, mode: str) -> str:
     if mode == "roll" and point.wind_speed > 0:
         return (
             "The thrust rotates with the platform and destabilises roll. Increase the yaw"
-            " stiffness of the moorings (delta of a hull file, AddCLin in HydroDyn's file), or"
+            " stiffness of the moorings (delta of a hull file or AddCLin), or"
             " add damping (AddBLin)."
         )
     if point.controlled is not None:
@@ -98,14 +98,15 @@ def _unstable_modes(
     if np.all(point.modes.damping_ratio >= -1e-4):  # drag only dissipates energy
         return
     modes = point.modes_with_drag(response)
+    drag = "drag included" if _has_drag(point) else "and the hull has no drag"
     for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
         if ratio < -1e-4:
             text = f"{dof_label(name)} is unstable in {case_name!r}"
-            yield (
-                name,
-                ratio,
-                f"{text}: its damping is {100 * ratio:.2g} % of critical, drag included.",
-            )
+            yield (name, ratio, f"{text}: its damping is {100 * ratio:.2g} % of critical, {drag}.")
+
+
+def _has_drag(point: OperatingPoint) -> bool:
+    return bool(len(point.system.drag) or np.any(point.system.quadratic_damping))
 
 
 @check("loads", "rotor_convergence", WARNING, "Check the controller gains; compare with OpenFAST.")
@@ -142,17 +143,16 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-@check("loads", "undamped", WARNING, "Add drag: members with Cd, or AddBQuad in HydroDyn's file.")
+@check("loads", "undamped", WARNING, "Add drag: members with Cd, or AddBQuad.")
 def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Without drag a resonance has radiation damping alone, which is near zero for slow motions."""
-    system = item.point.system
-    dragless = not len(system.drag) and not np.any(system.quadratic_damping)
-    if not dragless and model.options.drag_model != "none":
+    if _has_drag(item.point) and model.options.drag_model != "none":
         return
     modes, omega = item.point.modes, item.response.excitation.omega
     ringing = []
     for name, w, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
-        if (channel := _MOTIONS.get(name)) not in item.statistics.names or ratio > 0.02:
+        light = -DAMPING_MARGIN < ratio <= 0.02  # a lower damping is reported as unstable
+        if (channel := _MOTIONS.get(name)) not in item.statistics.names or not light:
             continue
         k = item.statistics.names.index(channel)
         near = np.where(np.abs(np.log(omega / w)) < 0.2, item.spectra[:, k], 0)

@@ -42,7 +42,7 @@ class FatigueSettings(MooringSettings):
     design_factor, mooring_factor, rope_factor : float
         Design fatigue factors of tower, steel lines and fibre ropes; they multiply the damage.
     section : TubeSection, or None
-        Tower base; None: the tube of the mass and stiffness of the deck's tower.
+        Tower base; None: the tube of the mass and stiffness of the model's tower.
     concentration : float, or None
         Stress concentration; None: a girth weld ([1], eq. 8.8) as wide as the wall is thick.
     points : int

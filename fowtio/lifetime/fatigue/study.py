@@ -334,7 +334,7 @@ def _section_note(section: TubeSection) -> str:
     return (
         f"The tower base is taken as a tube of {section.diameter:.3g} m by "
         f"{1e3 * section.thickness:.3g} mm, with the mass and "
-        f"stiffness of the deck's tower and steel of {STEEL_MODULUS / 1e9:g} GPa and "
+        f"stiffness of the model's tower and steel of {STEEL_MODULUS / 1e9:g} GPa and "
         f"{TOWER_DENSITY:g} kg/m³."
     )
 
