@@ -15,6 +15,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks.hull import basin_scale
 from fowtio.checks.registry import Finding, check
 from fowtio.checks.results import DAMPING_MARGIN
+from fowtio.report.quantities import compared_channels
 from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, moments, wave_spectrum
@@ -93,6 +94,15 @@ def _peaks_resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         yield f"With that peak in {item.case.name!r}, {item.response.failure}."
 
 
+def _relevant_spectra(item: LoadCaseResult) -> np.ndarray:
+    """Return the PSDs (c, n) of the outputs, with zeros for those of negligible size."""
+    outputs = item.point.outputs
+    spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra)
+    std = item.statistics.select(outputs.names).std
+    relevant = np.isin(range(len(std)), compared_channels(outputs.names, outputs.units, std))
+    return spectra * relevant[:, None]
+
+
 @check("loads", "undamped", WARNING, "Add damping to this motion: AxCd, AddBLin or AddBQuad.")
 def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A resonance of the half-width b builds up in the time 1/b, and its variance is π b S_max."""
@@ -100,7 +110,7 @@ def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     width = 1 / (_SEA_STATE * np.sqrt(basin_scale(model)))
     if np.diff(omega).min() > width:
         return
-    spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra)
+    spectra = _relevant_spectra(item)
     centre = omega[spectra.argmax(axis=1)]
     resonant = moments(spectra * (np.abs(omega - centre[:, None]) < 10 * width), omega, 0)
     narrow = resonant < np.pi * width * spectra.max(axis=1)
@@ -119,7 +129,7 @@ def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if (damping := added_damping(model, item.point)) is None:
         return
     omega, outputs = item.omega, item.point.outputs
-    spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra)
+    spectra = _relevant_spectra(item)
     duration = SEA_STATE / model.hydro.frequency_scale
     for dof in damping.dofs:
         spectrum = spectra[outputs.names.index(MOTION_CHANNELS[dof][0])]
@@ -134,7 +144,7 @@ def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """The variance of a resonance is inversely proportional to its damping, which includes drag."""
     modes, omega, outputs = item.point.modes, item.omega, item.point.outputs
-    spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra)
+    spectra = _relevant_spectra(item)
     variance, found = np.maximum(moments(spectra, omega, 0), 1e-300), []
     for natural, ratio in zip(modes.frequency, modes.damping_ratio, strict=True):
         resonant = spectra * (np.abs(omega - natural) < 0.1 * natural)

@@ -15,7 +15,7 @@ single-moment spectral method, Probabilistic Engineering Mechanics 6 (1991).
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass
 
 import numpy as np
@@ -36,7 +36,7 @@ from fowtio.fmu.tables import SEA_TOP
 from fowtio.linear.check import UNDAMPED, beside_resonances, undamped_frequencies
 from fowtio.linear.fit import SolvedCase
 from fowtio.linear.waves import separation
-from fowtio.report.quantities import SECONDARY, at_rest, display_unit, main_component, worth_drawing
+from fowtio.report.quantities import compared_channels
 from model.dynamics.dofs import reindex, unit_platform_forces
 from model.frequencies import integration_weights
 from model.interpolation import interpolate
@@ -193,18 +193,6 @@ def _at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterator[Chann
                 undamped=real * float(1 - np.min(whole[:, c] / stationary[:, c])),
                 above_band=float(np.max((whole - compared)[:, c] / scale)),
             )
-
-
-def compared_channels(names: Sequence[str], units: Sequence[str], std: np.ndarray) -> list[int]:
-    """Return the channels whose σ (c,) is neither negligible beside others nor zero in tables."""
-    shown = [display_unit(unit) for unit in units]
-    by_name = dict(zip(names, std, strict=True))
-    return [
-        c
-        for c in worth_drawing(names, units, std)
-        if not at_rest(std[c] * shown[c][1], shown[c][0])
-        and std[c] > SECONDARY * main_component(names[c], by_name)
-    ]
 
 
 def _closed_loop(space: StateSpace, solved: SolvedCase) -> np.ndarray:

@@ -12,7 +12,7 @@ from fowtio.linear.check import AROUND_UNDAMPED, TOLERANCE, UNDAMPED, ResponseCh
 from fowtio.linear.loops import operates
 from fowtio.linear.model import LinearModel
 from fowtio.linear.waves import separation
-from fowtio.report.quantities import worth_drawing
+from fowtio.report.quantities import compared_channels
 from model.dynamics.modes import DRIFT
 from model.environment.sea import moments
 from model.rotor.tangent import CONTROLS
@@ -120,6 +120,6 @@ def _std_changes(model: LinearModel, result: LoadCaseResult) -> dict[str, float]
     gain = np.abs(model.frequency_response(result.omega)[..., : len(psd)]) ** 2
     std = np.sqrt(moments(np.einsum("ncm,mn->cn", gain, psd), result.omega, 0))
     known = result.statistics.select(result.point.outputs.names)
-    moving = (k for k in worth_drawing(known.names, known.units, known.std) if known.std[k] > 0)
+    moving = compared_channels(known.names, known.units, known.std)
     same = (k for k in moving if known.names[k] == model.outputs[k])
     return {known.names[k]: std[k] / known.std[k] - 1 for k in same}

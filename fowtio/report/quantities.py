@@ -203,3 +203,15 @@ def worth_drawing(names: Sequence[str], units: Sequence[str], size: ArrayLike) -
     kinds = [(u, n.startswith("TTDsp")) for n, u in zip(names, units, strict=True)]
     largest = {kind: max(size[[k == kind for k in kinds]]) for kind in kinds}
     return [k for k, kind in enumerate(kinds) if size[k] > max(_NEGLIGIBLE * largest[kind], 1e-12)]
+
+
+def compared_channels(names: Sequence[str], units: Sequence[str], std: np.ndarray) -> list[int]:
+    """Return the channels whose σ (c,) is neither negligible beside others nor zero in tables."""
+    shown = [display_unit(unit) for unit in units]
+    by_name = dict(zip(names, std, strict=True))
+    return [
+        c
+        for c in worth_drawing(names, units, std)
+        if not at_rest(std[c] * shown[c][1], shown[c][0])
+        and std[c] > SECONDARY * main_component(names[c], by_name)
+    ]

@@ -9,8 +9,8 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-from fowtio.fmu.accuracy import compared_channels
 from fowtio.fmu.names import _CHANNELS
+from fowtio.report.quantities import compared_channels
 
 
 def test_the_manual_lists_every_output_under_its_openfast_name():
