@@ -230,6 +230,7 @@ def _of_rotor(mode: str) -> bool:
 
 def natural_periods(assembly: Assembly, *, brief: bool = False) -> Table:
     """Return the natural modes of every operating point; `brief` omits those of the rotor."""
+    closed = any(ROTOR_SIGNALS[0] in point.system.dofs for point in assembly.points)
     omitted = brief and any(_of_rotor(name) for p in assembly.points for name in p.modes.names)
     rows = [
         (
@@ -260,8 +261,8 @@ def natural_periods(assembly: Assembly, *, brief: bool = False) -> Table:
         rows=tuple(rows),
         note="Undamped natural periods, with the added mass at the frequency of each mode. "
         "Damping of radiation, structure and aerodynamics, per cent of critical."
-        + " The report and fowtio modes also list the rotor and second tower modes."
-        * omitted,
+        + " In operation, periods and damping include the controller in closed loop." * closed
+        + " The report and fowtio modes also list the rotor and second tower modes." * omitted,
     )
 
 
@@ -380,7 +381,7 @@ def standard_errors(loads: Sequence[LoadCaseResult]) -> Table | None:
     headings = ("Mean", "Std", "DEL", "Expected max", "Expected min")
     return Table(
         name="standard_errors",
-        title="Standard errors of the statistics",
+        title="Standard errors of the statistics" + f": {loads[0].case.name}" * (len(loads) == 1),
         columns=columns("Load case", "Channel", "Unit", *(f"{name} [{ROW}]" for name in headings)),
         rows=tuple(rows),
         note=f"Sampling error of {loads[0].settings.realisations} closed-loop realisations. Four "
@@ -530,7 +531,7 @@ def _std_by_cause(item: LoadCaseResult) -> list[np.ndarray]:
     return list(item.statistics.std * np.sqrt(variances / np.where(total > 0, total, np.inf)))
 
 
-def matrices(point: OperatingPoint) -> list[Table]:
+def matrices(assembly: Assembly, point: OperatingPoint) -> list[Table]:
     """Return the matrices of the equation of motion, and the stiffness of every part."""
     found = point.matrices
     titles = {
@@ -543,15 +544,15 @@ def matrices(point: OperatingPoint) -> list[Table]:
         (t, getattr(found, key), f"Contents: {found.contents[key]}.") for key, t in titles.items()
     ]
     parts = [(f"Stiffness of {p.name}", p.stiffness, "") for p in found.parts if p.stiffness.any()]
-    return [_matrix(*item, point) for item in (*totals, *parts)]
+    return [_matrix(*item, point, assembly.label(point)) for item in (*totals, *parts)]
 
 
-def contributions(point: OperatingPoint) -> Table:
+def contributions(assembly: Assembly, point: OperatingPoint) -> Table:
     """Return mass, stiffness and force of all parts of the equation of motion."""
     parts = all_parts(point.system, point.mean)
     rows = [_contribution(p, p.force - p.stiffness @ (point.mean.offset - p.point)) for p in parts]
     total = [sum(row[k] for row in rows) for k in range(1, 10)]
-    where = point.label
+    where = assembly.label(point)
     return Table(
         name=f"contributions_{slug(where)}",
         title=f"Contributions to the equation of motion, {where}",
@@ -561,11 +562,11 @@ def contributions(point: OperatingPoint) -> Table:
     )
 
 
-def subtracted_parts(point: OperatingPoint) -> Table | None:
+def subtracted_parts(assembly: Assembly, point: OperatingPoint) -> Table | None:
     """Return the parts subtracted from the linearisation; None without any."""
     if not point.subtracted_parts:
         return None
-    where = point.label
+    where = assembly.label(point)
     return Table(
         name=f"subtracted_parts_{slug(where)}",
         title=f"Subtracted from the linearisation to obtain the turbine, {where}",
@@ -629,9 +630,9 @@ def _peak(period: float, omega: np.ndarray) -> float | None:
     return float(period) if 2 * np.pi / period > 1.0001 * omega[0] else None
 
 
-def _matrix(title: str, values: np.ndarray, note: str, point: OperatingPoint) -> Table:
+def _matrix(title: str, values: np.ndarray, note: str, point: OperatingPoint, where: str) -> Table:
     """Return a matrix, with values below 1e-12 of the largest in their row and column as zero."""
-    labels, where = [dof_label(d) for d in point.matrices.dofs], point.label
+    labels = [dof_label(d) for d in point.matrices.dofs]
     size = np.sqrt(np.abs(values).max(axis=1))
     values = np.where(np.abs(values) > 1e-12 * size[:, None] * size, values, 0.0)
     return Table(

@@ -32,12 +32,13 @@ from fowtio.report.chart import (
 )
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, panel_label, slug, squared, tension_channels
-from fowtio.validation.criteria import RAO, Check
+from fowtio.validation.criteria import NOT_EVALUATED, RAO, Check
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.replay.responses import ModelRaos
 from fowtio.validation.results import (
     HISTOGRAM_EDGES,
     WAVES,
+    ChannelComparison,
     SpectralValidation,
     TableValidation,
     Validation,
@@ -160,8 +161,9 @@ def _rao_figure(
             _phase(comparison, raos, inside, k),
             _coherence(comparison, raos, inside, k),
         ]
+        channel = comparison.channels[k]
         return Panel(
-            title=f"{panel_label(comparison.channels[k].name)} [{unit}/m]",
+            title=f"{panel_label(channel.name)} [{unit}/m], {_rao_result(channel)}",
             x=x,
             plots=plots,
             width=HALF,
@@ -177,6 +179,14 @@ def _rao_figure(
         comparison, label, f"RAOs: {label}", caption, _panels(comparison, names, panel)
     )
     return replace(drawing, group=f"RAOs {comparison.title}")
+
+
+def _rao_result(channel: ChannelComparison) -> str:
+    """Return the RAO error with its verdict, or the reason why it is not evaluated."""
+    for check in channel.checks:
+        if check.stage == RAO and check.verdict == NOT_EVALUATED:
+            return f"{NOT_EVALUATED}: {check.reason}"
+    return f"error {100 * channel.rao_error:.1f} %: {channel.rao_verdict}"
 
 
 def _hertz(frequency: np.ndarray) -> Axis:
@@ -206,14 +216,8 @@ def _magnitude(
         Curve(x=f, y=rao[inside, k] * factor, label=text, colour=colour, dash=dash, width=width)
         for text, rao, colour, dash, width in shown
     ]
-    channel = comparison.channels[k]
     top = max(np.nanmax(c.y) for c in curves if c.label != "model, unsmoothed")
-    return Plot(
-        curves=curves,
-        y=Axis(low=0.0, high=1.15 * top),
-        height=150,
-        note=f"error {100 * channel.rao_error:.1f} %: {channel.rao_verdict}",
-    )
+    return Plot(curves=curves, y=Axis(low=0.0, high=1.15 * top), height=150)
 
 
 def _phase(comparison: SpectralValidation, raos: ModelRaos, inside: np.ndarray, k: int) -> Plot:

@@ -169,7 +169,10 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         raos += [tables.rao_table(comparison), Figures(group=f"RAOs {comparison.title}")]
     return [
         Section("Response amplitude operators", raos),
-        Section("Errors of replay and decay tests", [heat_map(cases, s) for s in (REPLAY, DECAY)]),
+        Section(
+            "Errors of replay and decay tests" if decays else "Errors of the replay",
+            [heat_map(cases, s) for s in (REPLAY, DECAY)],
+        ),
         Section("Model", model),
         Section(
             "Acceptance criteria",

@@ -1,6 +1,7 @@
 """Linearisations with a controller and without a deck, against decks and OpenFAST's trim."""
 
 import os
+import re
 import shutil
 from dataclasses import replace
 from pathlib import Path
@@ -10,8 +11,13 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.from_files import write_files_study
 from fowtio.analysis.turbine.lin_files import LinFiles
+from fowtio.deck.account.entries import account
+from fowtio.formats.openfast.discon import read_discon
 from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.results.report.figures import drawings
+from fowtio.results.report.run import write_results
 from model.linearisation.turbine import fixed_frame, input_columns, mechanical_dofs
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
@@ -94,6 +100,24 @@ def test_a_missing_rotor_table_is_named(spar, tmp_path):
         fowtio.build(replace(study, parts=parts))
 
 
+def test_a_rotor_table_beside_the_controller_counts_as_used(spar, tmp_path):
+    source = spar.source.study.parts.controller
+    shutil.copy(read_discon(source).performance_file, tmp_path / "table.txt")
+    path = tmp_path / "DISCON.IN"
+    path.write_text(
+        re.sub(r'".*"(?= *! *PerfFileName)', '"../absent/table.txt"', source.read_text())
+    )
+    assert read_discon(path).performance_file == tmp_path / "table.txt"
+    assert [e.state for e in account("rosco", path) if e.name == "PerfFileName"] == ["used"]
+
+
+def test_init_offers_a_controller_for_a_free_generator(spar, tmp_path):
+    shutil.copy(spar.source.study.linearisations[0].files[0], tmp_path)
+    path, notes = write_files_study(tmp_path, tmp_path)
+    assert re.search(r'"DEFAULT" +ControllerFile', path.read_text())
+    assert any("ControllerFile" in note for note in notes)
+
+
 ROSCO_STUDY = """--- FOWTIO STUDY FILE ---
 ROSCO's linearisations of the IEA 15 MW turbine on VolturnUS-S
 "{shared}/decks/dt1_digitwind/Hydro/IEA-15-240-RWT-UMaineSemi"  HydroFile
@@ -124,10 +148,9 @@ def rosco(tmp_path_factory):
     if "FOWTIO_DECKS" not in os.environ:
         pytest.skip("FOWTIO_DECKS is not set")
     shared, folder = Path(os.environ["FOWTIO_DECKS"]).parent, tmp_path_factory.mktemp("rosco")
-    for name in ("lin", "IEA-15-240-RWT"):  # ElastoDyn's input names the blade in the second
-        (folder / name).mkdir()
-        for file in (shared / "reference/rosco_lin").iterdir():
-            shutil.copyfile(file, folder / name / file.name)
+    (folder / "lin").mkdir()
+    for file in (shared / "reference/rosco_lin").iterdir():
+        shutil.copyfile(file, folder / "lin" / file.name)
     (folder / "study.fowt").write_text(ROSCO_STUDY.format(shared=shared))
     return fowtio.load(folder / "study.fowt")
 
@@ -156,3 +179,36 @@ def test_the_fmu_of_rosco_s_linearisations_has_the_controller(rosco, tmp_path):
     series = fmpy.simulate_fmu(str(tmp_path / "rosco.fmu"), stop_time=900, output_interval=0.5)
     assert series["Rotor.Speed"].mean() == pytest.approx(0.79168, rel=0.02)  # PC_RefSpd
     assert series["Rotor.BladePitch"].std() > np.radians(1.0)
+
+
+@pytest.mark.reference
+def test_an_unstable_surge_without_drag_is_reported_once(rosco):
+    model = replace(fowtio.build(rosco), quadratic_damping=np.zeros((6, 6)))
+    texts = [a.message for a in fowtio.analyse(model, [steady(14)]).alerts]
+    assert any("Surge is unstable" in text and "has no drag" in text for text in texts)
+    assert not any("drag included" in text or "dominates surge" in text for text in texts)
+
+
+@pytest.fixture(scope="module")
+def planar(rosco):
+    """Two operating points at one wind speed. Sway, roll and yaw are almost undamped."""
+    model = fowtio.build(rosco)
+    return fowtio.analyse(model, [steady(14), *model.states])
+
+
+@pytest.mark.reference
+def test_a_resonance_in_a_negligible_channel_is_no_warning(planar):
+    assert planar["steady"].statistics.select(["PtfmYaw"]).std < np.radians(0.01)
+    alerts = [a for a in planar.alerts if a.code in ("undamped", "light_damping")]
+    assert not [a.message for a in alerts if "'steady'" in a.message]
+
+
+@pytest.mark.reference
+def test_the_report_of_planar_files(planar, tmp_path):
+    panels = next(drawings(planar, planar.loads)).figure.panels
+    assert [p.title.split()[0] for p in panels[:4]] == ["Surge", "Heave", "Pitch", "Tower"]
+    write_results(planar.model, planar, tmp_path, figures=False)
+    page = (tmp_path / "report.html").read_text(encoding="utf-8")
+    assert all(f"Total stiffness, 14 m/s ({name})" in page for name in ("steady", "rated"))
+    assert "tower fore-aft 1, rotor speed<" in page
+    assert "include the controller in closed loop" in page

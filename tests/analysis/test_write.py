@@ -210,7 +210,7 @@ class TestTables:
 
     def test_contributions_add_up(self, oc4):
         for point in oc4.points:
-            total = tables.contributions(point).rows[-1]
+            total = tables.contributions(oc4, point).rows[-1]
             system, q = (
                 point.system,
                 [point.system.dofs.index(d) for d in ("surge", "heave", "pitch")],

@@ -2,6 +2,7 @@
 
 import json
 import re
+from dataclasses import replace
 
 import numpy as np
 import openpyxl
@@ -14,6 +15,7 @@ from fowtio.report.folder import write_document
 from fowtio.study.references import matches
 from fowtio.validation.comparison import validate
 from fowtio.validation.decay import compare_decay
+from fowtio.validation.figures import _rao_result
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation
 
@@ -307,3 +309,15 @@ def test_mistakes_in_the_tables_are_named(study, change, words):
 )
 def test_patterns(pattern, name, yes):
     assert matches(pattern, name) is yes
+
+
+def test_a_figure_says_why_an_rao_is_not_evaluated(oc4):
+    surge = of(validate(oc4, oc4.model.source.study.references[0]), "PtfmSurge")
+    assert _rao_result(surge).endswith("%: pass")
+    small = replace(surge, checks=tuple(replace(c, negligible=True) for c in surge.checks))
+    assert _rao_result(small) == "not evaluated: negligible"
+
+
+def test_a_report_without_decay_tests_does_not_announce_them(oc4, steady):
+    document = validation_document(StudyValidation(assembly=oc4, comparisons=(steady,), decays=()))
+    assert document.sections[1].title == "Errors of the replay"

@@ -108,7 +108,7 @@ def check_document(assembly: Assembly, inputs: bool = False) -> Document:
         data["inputs"] = [entry._asdict() for entry in entries]
         summary += _input_lists(entries)
     for point in () if inputs else assembly.points:
-        summary += [tables.subtracted_parts(point), tables.contributions(point)]
+        summary += [tables.subtracted_parts(assembly, point), tables.contributions(assembly, point)]
     return _model_document(
         assembly, f"{study_path(assembly)}: {origin(assembly.model)['title']}", summary, data
     )

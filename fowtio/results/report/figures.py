@@ -52,6 +52,7 @@ from model.hydro.coefficients import excitation_at, infinite_added_mass, radiati
 from model.loads.channels import ChannelResponse
 from model.mooring.system import MooringSystem, force_offset_curve, line_profiles
 
+_MAIN = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
 _NACELLE = ("NcIMUTAxs", "NcIMUTAys")
 _WIND_LOADS = ("PtfmSurge", "PtfmPitch", "PtfmYaw", "TTDspFA", "TwrBsFxt", "TwrBsMyt", "NcIMUTAxs")
 _HULL = (("surge", 0), ("heave", 2), ("pitch", 4))
@@ -98,7 +99,11 @@ def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) ->
     """Return magnitudes over wave period on linear axes."""
     period = [2 * np.pi / t.omega for t in transfers]
     inside = [(p >= _PERIODS[0]) & (p <= _PERIODS[1]) for p in period]
-    size = [np.abs(t.values[rows]).max(axis=0) for t, rows in zip(transfers, inside, strict=True)]
+    even = 2 * np.pi / np.linspace(*_PERIODS)  # the median over these ignores a narrow peak
+    size = [
+        np.median([np.interp(even, t.omega, h) for h in np.abs(t.values.T)], axis=1)
+        for t in transfers
+    ]
     panels, x = [], Axis(low=_PERIODS[0], high=_PERIODS[1], label="Period [s]")
     for name in _shown(transfers[0], channels, _largest(transfers, size)):
         curves = [
@@ -156,10 +161,11 @@ def _suffix(where: str) -> str:
 
 
 def _shown(item: Curves | ChannelResponse, channels: Sequence[str], size: np.ndarray) -> list[str]:
-    """Return those channels whose size (all c) is worth drawing."""
+    """Return those channels whose size (all c) is worth drawing; surge, heave and pitch if free."""
     wanted = [k for k, name in enumerate(item.names) if name in channels]
     names, units = ([values[k] for k in wanted] for values in (item.names, item.units))
-    return [names[i] for i in worth_drawing(names, units, size[wanted])]
+    kept = worth_drawing(names, units, size[wanted])
+    return [n for i, n in enumerate(names) if i in kept or (n in _MAIN and size[wanted[i]] > 1e-12)]
 
 
 def _largest(transfers: Sequence[Curves], sizes: Sequence[np.ndarray]) -> np.ndarray:

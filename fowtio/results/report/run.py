@@ -188,7 +188,7 @@ def _drawings(results: StudyResults) -> Iterator[Drawing]:
 
 def _sections(results: StudyResults) -> list[Section]:
     loads, direct = results.loads, results.direct_route
-    first, *others = map(tables.contributions, results.points)
+    first, *others = (tables.contributions(results, p) for p in results.points)
     assumptions = Bullets("Assumptions", tables.assumptions(results))
     periods = [
         tables.natural_periods(results),
@@ -206,7 +206,7 @@ def _sections(results: StudyResults) -> list[Section]:
         Section(
             "Model",
             [Figures(group="system"), _description(results), first, assumptions],
-            fold=[*others, *map(tables.subtracted_parts, results.points)],
+            fold=[*others, *(tables.subtracted_parts(results, p) for p in results.points)],
         ),
         Section("Natural periods and mean offsets", periods),
         Section("Transfer functions", [Figures(group="rao")]),
@@ -215,7 +215,7 @@ def _sections(results: StudyResults) -> list[Section]:
         Section(
             "Hull and matrices",
             [Figures(group="hull"), "Matrices of the equation of motion in SI units."],
-            fold=[t for p in results.points for t in tables.matrices(p)],
+            fold=[t for p in results.points for t in tables.matrices(results, p)],
         ),
         Section("Flexible rotor", [*_rotor_tables(results), Figures(group="flexible_rotor")]),
         Section(
@@ -284,7 +284,9 @@ def _description(assembly: Assembly) -> Rows:
     rows = [(name, f"{number(value)} {unit}") for name, value, unit in values]
     if model.mooring is not None:
         rows.append(("Mooring lines", str(len(model.mooring.line_names))))
-    rows.append(("Degrees of freedom", dof_list(d for p in assembly.points for d in p.system.dofs)))
+    signals = ROTOR_SIGNALS[1:]  # unknowns of the closed loop; only the speed is a motion
+    dofs = (dof for point in assembly.points for dof in point.system.dofs if dof not in signals)
+    rows.append(("Degrees of freedom", dof_list(dofs)))
     return Rows("Main data", rows)
 
 

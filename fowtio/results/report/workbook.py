@@ -63,12 +63,16 @@ def _last_sheets(
     assembly: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> list[tuple[str, list[Table]]]:
     """Return the sheets after the plain numbers."""
-    sheets = [("Matrices", [table for p in assembly.points for table in tables.matrices(p)])]
+    sheets = [
+        ("Matrices", [table for p in assembly.points for table in tables.matrices(assembly, p)])
+    ]
     for name, title, table_of in (
         ("Contributions", "Contributions to the equation of motion", tables.contributions),
         ("Subtracted", "Subtracted from the linearisations", tables.subtracted_parts),
     ):
-        by_point = [(assembly.label(p), table) for p in assembly.points if (table := table_of(p))]
+        by_point = [
+            (assembly.label(p), table) for p in assembly.points if (table := table_of(assembly, p))
+        ]
         if by_point:
             sheets.append((name, [joined(name.lower(), title, "Operating point", by_point)]))
     sheets.append(("Settings", [tables.settings_table(assembly.settings)]))
