@@ -9,13 +9,14 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.checks.results import unloaded_anchors
-from fowtio.fmu.accuracy import FATIGUE_TOLERANCE, TOLERANCE, compared_channels
+from fowtio.fmu.accuracy import FATIGUE_TOLERANCE, TOLERANCE
 from fowtio.fmu.export import Exported
 from fowtio.fmu.names import input_name
 from fowtio.fmu.omissions import fits_internal_sea
 from fowtio.fmu.simulation.runner import Runner, need_fmpy
 from fowtio.fmu.tables import REPEAT_PERIOD
 from fowtio.progress import entry_point, log
+from fowtio.report.quantities import compared_channels
 from model import fourier
 from model.loads.periodic import refine_peaks
 from model.reduce.ports import WAVE_FORCES

@@ -137,7 +137,8 @@ class LoadInputs:
     def mass_above(self, base_height: float) -> NDArray:
         """Return the mass matrix (6, 6) of the upright turbine, whatever its support is.
 
-        The tower-base loads measure its inertia. Rows for which they are not outputs are NaN.
+        The tower-base loads measure its inertia. It is NaN without those of surge and pitch,
+        and so are the moments of inertia for which they are not outputs.
         """
         loads, inverse = self.columns("ED Platform [XYZ] (force|moment)"), self.inverse_mass[:, :6]
         outputs = np.full((6, 6), np.nan)
@@ -152,7 +153,7 @@ class LoadInputs:
         centre = np.nan_to_num([-rows[4, 2], rows[3, 2], rows[0, 4]]) / rows[0, 0]
         mass = rigid_mass(rows[2, 2] if np.isfinite(rows[2, 2]) else rows[0, 0], centre)
         mass[3:, 3:] = rows[3:, 3:]
-        return np.where(np.isnan(rows), np.nan, mass)
+        return mass
 
     def geometry(self) -> dict[str, Any]:
         """Return what the inputs reveal of the fields of `TurbineGeometry`."""

@@ -61,7 +61,8 @@ def mass_and_weight(
     mass, velocity = _partial_velocities(structure, dofs, np.asarray(point, float), azimuth, pitch)
     unknown = [d for d in dofs if d not in velocity]
     if unknown:
-        raise ValueError(f"the deck gives no mass for {unknown[0]}; linearise with LinInputs = 2")
+        remedy = "lock it, or use files with a mass matrix (MassMatrix lin)"
+        raise ValueError(f"ElastoDyn's input gives no mass for {unknown[0]}; {remedy}")
     jacobian = np.stack([velocity[d]() for d in dofs], axis=-1)
     weight = -structure.gravity * np.einsum("n,...nq->...q", mass, jacobian[..., 2, :])
     columns = jacobian.reshape(*jacobian.shape[:-3], -1, len(dofs))

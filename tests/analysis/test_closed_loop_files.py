@@ -18,7 +18,8 @@ from fowtio.formats.openfast.discon import read_discon
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.results.report.figures import drawings
 from fowtio.results.report.run import write_results
-from model.linearisation.turbine import fixed_frame, input_columns, mechanical_dofs
+from fowtio.results.rotor_comparison import compare_flexible_rotor
+from model.linearisation.turbine import fixed_frame, input_columns, mechanical_dofs, output_index
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 SPAR = VALIDATION / "scorecard/spar_5mw/files.fowt"
@@ -63,6 +64,29 @@ def test_the_steady_closed_loop_is_at_the_trim_of_openfast(spar):
     for entry in spar.source.study.linearisations:
         mean = fowtio.analyse(spar, [steady(entry.wind_speed)])[0].statistics.select(CHANNELS).mean
         assert mean[:2] == pytest.approx(trimmed_position(entry)[[0, 4]], rel=0.02)
+
+
+def test_the_yaw_bearing_does_not_carry_the_drag_of_the_tower(spar):
+    """It would change the moment by 3 MN m; the limit is 0.7 % of that at the tower base."""
+    entry = spar.source.study.linearisations[1]
+    record = fixed_frame(LinFiles(entry).records)
+    expected = 1e3 * record.output_point[output_index(record, "YawBrMyp")]
+    found = fowtio.analyse(spar, [steady(entry.wind_speed)])[0].statistics.select(["YawBrMyp"])
+    assert found.mean[0] == pytest.approx(expected, abs=0.3e6)
+
+
+def test_undeflected_blades_give_the_effect_of_the_pitch_of_trimmed_ones(spar):
+    """Their inertia forces would add 35 %. Straight blades have 3 % more load."""
+    study, folder = spar.source.study, SPAR.parent / "linearisation/undeflected"
+    row = replace(study.linearisations[1], files=tuple(sorted(folder.iterdir())))
+    undeflected = fowtio.build(replace(study, linearisations=(row,), states=study.states[1:]))
+    found, expected = (model.turbines[-1].linearised[-1] for model in (undeflected, spar))
+    assert found.thrust_pitch == pytest.approx(expected.thrust_pitch, rel=0.05)
+    assert found.torque_pitch == pytest.approx(expected.torque_pitch, rel=0.05)
+
+
+def test_a_closed_loop_has_no_comparison_with_a_condensed_rotor(spar):
+    assert compare_flexible_rotor(spar, fowtio.analyse(spar, [steady(18)]).loads) is None
 
 
 def test_gradients_load_the_blades_as_the_shear_input_of_openfast_does(spar):
@@ -201,6 +225,12 @@ def test_a_resonance_in_a_negligible_channel_is_no_warning(planar):
     assert planar["steady"].statistics.select(["PtfmYaw"]).std < np.radians(0.01)
     alerts = [a for a in planar.alerts if a.code in ("undamped", "light_damping")]
     assert not [a.message for a in alerts if "'steady'" in a.message]
+
+
+@pytest.mark.reference
+def test_an_anchor_that_friction_unloads_is_a_warning(planar):
+    (alert,) = (a for a in planar.alerts if a.code == "unloaded_anchor" and "rated" in a.states)
+    assert "T_a[1]" in alert.message
 
 
 @pytest.mark.reference

@@ -121,6 +121,20 @@ def test_first_order_files_with_undeflected_blades_need_elastodyn():
     assert flexible.wind_force[0] == pytest.approx(rigid.wind_force[0], rel=0.01)
 
 
+@pytest.mark.parametrize("stated", [0.0, 18.0])
+def test_a_wrong_wind_speed_is_noticed(stated):
+    case = study("system", 9)
+    row = replace(case.linearisations[1], wind_speed=stated)
+    model = fowtio.build(replace(case, linearisations=(row,), states=study("system", 18).states))
+    assert "Check WindSpeed" in str(model.turbines[0].points[0].notes)
+
+
+def test_a_missing_wind_input_is_a_warning(change):
+    change(lambda record: replace(record, input_names=("none",) * len(record.input_names)))
+    alerts = fowtio.build(study("system", 9)).alerts
+    assert [a.severity for a in alerts if "Disturbnc 1" in a.remedy] == ["warning"]
+
+
 def test_a_gross_imbalance_is_an_error_in_every_wind():
     case = study("turbine", 9, 18)
     light = replace(case, parts=replace(case.parts, platform_mass=6.9e6))  # 7 % of the buoyancy

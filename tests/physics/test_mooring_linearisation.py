@@ -34,6 +34,20 @@ def test_force_stiffness_and_tension_are_averages_over_the_motion(oc4):
     assert np.diag(found.stiffness[0])[:2] == pytest.approx(expected, rel=5e-3)
 
 
+def test_an_anchor_that_friction_unloads_at_times_has_the_moments_of_its_tension(oc4):
+    """The friction takes nearly all of the upwind line's pull."""
+    point, covariance = oc4.at(11.0), np.diag(MOTION**2)
+    rest, smooth = point.mean.mooring, point.system.mooring
+    friction = rest.fairlead_horizontal[1] / (smooth.weight[1] * rest.grounded[1])
+    force = QuasiStaticMooring(replace(smooth, seabed_friction=np.full(3, 0.99 * friction)))
+    found = force.with_unloaded_anchors(force.averaged(rest.offset[None], covariance[None]))
+    tension = mooring_state(force.system, rest.offset + positions(covariance)).anchor_tension[:, 1]
+    assert 0.3 < np.mean(tension == 0) < 0.6
+    slope = found.gradient[0, 4]
+    moments = found.tension[0, 4], np.sqrt(slope @ covariance @ slope)
+    assert moments == pytest.approx((tension.mean(), tension.std()), rel=0.04)  # sample's scatter
+
+
 def test_a_floater_at_rest_is_where_its_mean_force_is_balanced(oc4):
     """Catenaries under twice the thrust: far from linear, exact without motion."""
     point = oc4.at(11.0)
