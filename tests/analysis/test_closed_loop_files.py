@@ -76,13 +76,13 @@ def test_the_yaw_bearing_does_not_carry_the_drag_of_the_tower(spar):
 
 
 def test_undeflected_blades_give_the_effect_of_the_pitch_of_trimmed_ones(spar):
-    """Their inertia forces would add 35 %. Straight blades have 3 % more load."""
+    """Their inertia forces would add 35 %. Straight blades without shear have 6 % more."""
     study, folder = spar.source.study, SPAR.parent / "linearisation/undeflected"
     row = replace(study.linearisations[1], files=tuple(sorted(folder.iterdir())))
     undeflected = fowtio.build(replace(study, linearisations=(row,), states=study.states[1:]))
     found, expected = (model.turbines[-1].linearised[-1] for model in (undeflected, spar))
-    assert found.thrust_pitch == pytest.approx(expected.thrust_pitch, rel=0.05)
-    assert found.torque_pitch == pytest.approx(expected.torque_pitch, rel=0.05)
+    assert found.thrust_pitch == pytest.approx(expected.thrust_pitch, rel=0.08)
+    assert found.torque_pitch == pytest.approx(expected.torque_pitch, rel=0.08)
 
 
 def test_a_closed_loop_has_no_comparison_with_a_condensed_rotor(spar):

@@ -12,10 +12,8 @@ import fmpy
 import numpy as np
 import pytest
 from fast7_samples import DOF_NAMES, fast7_model, fast7_text
-from lin_samples import without_outputs
 
 import fowtio
-from fowtio.analysis.turbine import lin_files
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from model.conventions import PLATFORM_DOFS
@@ -224,21 +222,12 @@ def test_the_linearised_platform_is_subtracted_when_the_study_varies_it(study):
     assert matrices(varied).stiffness[4, 6] == pytest.approx(matrices(same).stiffness[4, 6])
 
 
-@pytest.mark.parametrize("other", [{"PtfmMass": 1.34e7}, {"PtfmCM": "0 0 -13.2"}])
-def test_tower_base_loads_give_the_turbine_on_another_platform(study, other):
-    same, varied = (fowtio.build(study(FLOATER | values, WHOLE)) for values in ({}, other))
+def test_tower_base_loads_correct_a_small_error_of_the_subtraction(study):
+    """The platform is 25 t too light, which would leave 4 % too much for the turbine."""
+    lighter = {"PtfmMass": FLOATER["PtfmMass"] - 25e3}
+    same, varied = (fowtio.build(study(FLOATER | values, WHOLE)) for values in ({}, lighter))
     found, expected = (matrices(model, 0).mass[[0, 0, 4], [0, 4, 4]] for model in (varied, same))
     assert found == pytest.approx(expected, rel=0.005)  # single precision
-    assert "contradict their tower-base loads" in warnings_of(varied)
-
-
-def test_another_platform_is_an_error_without_tower_base_loads(study, monkeypatch):
-    def read(path):
-        return [without_outputs(read_linearisation(path), "TwrBs")]
-
-    monkeypatch.setattr(lin_files, "read_records", read)
-    with pytest.raises(CaseError, match="not that of the study"):
-        fowtio.build(study(FLOATER | {"PtfmMass": 3.85e6}, WHOLE))  # without ballast
 
 
 def test_reference_point_shifts_the_turbine(study):
@@ -254,6 +243,9 @@ def test_reference_point_shifts_the_turbine(study):
     ("values", "rows", "message"),
     [
         ({}, [], "HydroFile.*MooringFile.*PtfmMass.*PtfmCM.*PtfmIner.*NLin is missing"),
+        (FLOATER | {"PtfmMass": 3.85e6}, [WHOLE], "not that of the study"),  # without ballast
+        (FLOATER | {"PtfmMass": 1.34e7}, [WHOLE], "tower-base loads"),
+        (FLOATER | {"PtfmCM": "0 0 -13.2"}, [WHOLE], "not that of the study"),
         (FLOATER | {"PtfmCM": "0 -13"}, [ALONE], "line 8: PtfmCM.*3 numbers"),
         (FLOATER, [row(0, "parked/main.1.lin", "turbine")], "Contents is turbine.*whole system"),
         (FLOATER, [ALONE, row(8, "turbine/U08/m.[1-4].lin", "system")], "Contents is system"),

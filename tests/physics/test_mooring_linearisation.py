@@ -38,7 +38,10 @@ def test_an_anchor_that_friction_unloads_at_times_has_the_moments_of_its_tension
     """The friction takes nearly all of the upwind line's pull."""
     point, covariance = oc4.at(11.0), np.diag(MOTION**2)
     rest, smooth = point.mean.mooring, point.system.mooring
-    friction = rest.fairlead_horizontal[1] / (smooth.weight[1] * rest.grounded[1])
+    weight = smooth.gravity * (
+        smooth.mass_per_length - smooth.density * np.pi / 4 * smooth.diameter**2
+    )
+    friction = (rest.fairlead_horizontal / (weight * rest.grounded_length))[1]
     force = QuasiStaticMooring(replace(smooth, seabed_friction=np.full(3, 0.99 * friction)))
     found = force.with_unloaded_anchors(force.averaged(rest.offset[None], covariance[None]))
     tension = mooring_state(force.system, rest.offset + positions(covariance)).anchor_tension[:, 1]

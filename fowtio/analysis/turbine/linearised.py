@@ -215,7 +215,7 @@ class LinearisedTurbine:
             if _relative_size(support, expected[:6, :6]) < SAME_MASS:
                 support = np.zeros((6, 6))
             mass[:6, :6] -= support
-            below = self._named_mass(support)
+            below = self._named_mass(support, expected[0, 0])
         else:
             below = self._best_mass(alone)
         declared = self.files.entry.contents
@@ -238,10 +238,10 @@ class LinearisedTurbine:
             masses += possible_masses(self.files, platform, added)
         return masses
 
-    def _named_mass(self, support: np.ndarray) -> Below:
+    def _named_mass(self, support: np.ndarray, turbine_mass: float) -> Below:
         """Return the nearest candidate with a platform that makes up a measured mass (6, 6)."""
-        if not support.any():
-            return self._possible_masses[0]
+        if support[0, 0] < MAX_MISFIT * turbine_mass:  # rounding errors, or a yaw inertia alone
+            return self._possible_masses[0]._replace(added=support)
         point, free = self._derivatives.point[:6], self._derivatives.free[:6]
         # Added mass differs between the directions, whereas the mass of a platform does not.
         isotropic = np.ptp(np.diag(support)[:3][free[:3]]) < NEGLIGIBLE * support[0, 0]

@@ -37,7 +37,9 @@ from model.structure.turbine import (
     structural_matrices,
 )
 
-TOWER_BASE_RTOL = 0.03  # of the turbine's mass; 0.1 % of a semisubmersible with its added mass
+# Differences between the turbine's mass by subtraction and by the tower-base loads
+TOWER_BASE_RTOL = 0.03  # beyond this, the tower-base loads are used
+ANOTHER_PLATFORM = 0.1  # four digits of a whole spar leave up to 0.09
 TOWER_RTOL = 0.1  # of its stiffness; gravity and air change it by up to 5 %
 ROUNDING = 5e-4  # of a number with four digits
 _FORE_AFT = np.ix_([0, 4], [0, 4])
@@ -233,12 +235,12 @@ def identified_structure(
     bare = _raised(TurbineGeometry(**values).structure(gravity), -point[2])
     body = rigid_mass(platform.mass, platform.centre, platform.inertia)
     candidates = possible_masses(reference, move_matrix(body, point), move_matrix(added, point))
-    mass, alerts = _turbine_mass(study, reference, candidates, bare)
+    mass = _turbine_mass(study, reference, candidates, bare)
     structure = with_equivalent_masses(bare, mass, inputs.modes, inputs.point[6:])
     residual = mass - structural_matrices(structure, inputs.modes, inputs.point[6:]).mass
     residual[2, 2] = residual[0, 0]  # what remains of the added mass in heave has no weight
     structure = replace(_raised(structure, point[2]), platform=platform, reference_point=point)
-    notes = (*_notes(reference.name, structure, mass), *alerts)
+    notes = tuple(_notes(reference.name, structure, mass))
     dofs = PLATFORM_DOFS + inputs.modes
     return KnownTurbine(structure=structure, dofs=dofs, residual=residual, notes=notes)
 
@@ -284,43 +286,32 @@ def _geometry(study: Study, files: LinFiles) -> dict[str, Any]:
 
 def _turbine_mass(
     study: Study, files: LinFiles, candidates: Sequence[Below], bare: TurbineStructure
-) -> tuple[np.ndarray, list[Alert]]:
-    """Return the mass matrix (r, r) of the upright turbine alone, with alerts."""
+) -> np.ndarray:
+    """Return the mass matrix (r, r) of the upright turbine alone."""
     assert files.mass is not None
     inputs, tower = files.inputs, bare.tower
     turn = platform_rotation(PLATFORM_DOFS + inputs.modes, inputs.axes)
     free = np.diag(files.mass) > 0
-    masses = [
-        by_symmetry(turn.T @ (files.mass - below.mass(inputs.point)) @ turn, free, bare)
-        for below in candidates
-    ]
-    remaining, alerts = masses[-1][0, 0], []
     above = inputs.mass_above(tower.base_height) if inputs.complete else np.full((6, 6), np.nan)
-    if (measured := np.isfinite(np.diag(above)))[[0, 4]].all():
-        agreeing = [
-            m for m in masses if np.allclose(m[_FORE_AFT], above[_FORE_AFT], TOWER_BASE_RTOL)
-        ]
-        if not agreeing:
-            known = measured | (np.arange(6) < 3)
-            masses[0][:6, :6] = by_symmetry(np.nan_to_num(above), known, bare)
-            text = (
-                "the files less the study's platform contradict their tower-base loads, so the"
-                " mass of the turbine is taken from these loads"
-            )
-            remedy = "If the files have many digits, check PtfmMass, PtfmCM, PtfmIner and PtfmRef."
-            alerts.append(files.warning(text, remedy))
-        masses = agreeing or masses[:1]
-    for mass in masses:
-        if is_turbine_mass(mass, tower.top_height):
+    left = (files.mass[0, 0] - candidates[-1].mass(inputs.point)[0, 0]) / 1e3
+    reason = f"the remaining {left:.4g} t do not have the mass distribution of a turbine"
+    for below in (candidate.mass(inputs.point) for candidate in candidates):
+        mass = by_symmetry(turn.T @ (files.mass - below) @ turn, free, bare)
+        error = np.nan_to_num(np.abs(mass[_FORE_AFT] / above[_FORE_AFT] - 1).max())
+        if TOWER_BASE_RTOL < error < ANOTHER_PLATFORM:
+            mass[:6, :6] = by_symmetry(np.nan_to_num(above), np.isfinite(np.diag(above)), bare)
+        if not is_turbine_mass(mass, tower.top_height):
+            continue
+        if error < ANOTHER_PLATFORM:
             # The heave entry has the least added mass, and so the least error from four digits.
             if np.ptp(np.diag(mass)[:3]) < ROUNDING * files.mass[0, 0]:
                 mass[range(3), range(3)] = mass[2, 2]
-            return (mass + mass.T) / 2, alerts
+            return (mass + mass.T) / 2
+        reason = f"the remaining inertia contradicts its tower-base loads by {error:.0%}"
     text = (
-        f"{files.name} contains a platform, but not that of the study: after subtracting it, the"
-        f" remaining {remaining / 1e3:.4g} t do not have the mass distribution of a turbine."
-        " Give PtfmMass, PtfmCM, PtfmIner and PtfmRef as linearised. To analyse another platform,"
-        " name EDFile or LinDeck too. If the files have few digits, change OutFmt"
+        f"{files.name} contains a platform, but not that of the study: after subtracting it,"
+        f" {reason}. Give PtfmMass, PtfmCM, PtfmIner and PtfmRef as linearised. To analyse another"
+        " platform, name EDFile or LinDeck too. If the files have few digits, change OutFmt"
     )
     raise CaseError([Problem(text, study.path, files.entry.line)])
 
