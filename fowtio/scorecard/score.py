@@ -57,8 +57,10 @@ def find_studies(folder: Path) -> dict[str, Study]:
     files = [*folder.glob(f"*/{STUDY}"), *folder.glob("*.fowt")]
     if not files:
         raise ModelError(f"{folder}: expected study files (.fowt), or subfolders with {STUDY}")
-    named = {f.resolve().parent.name if f.name == STUDY else f.stem: f for f in files}
-    named |= {f"{f.parent.name}_files": f for f in folder.glob(f"*/{WITHOUT_DECK}")}
+    named = {}
+    for file in (*files, *folder.glob(f"*/{WITHOUT_DECK}")):
+        floater = file.resolve().parent.name
+        named[{STUDY: floater, WITHOUT_DECK: f"{floater}_files"}.get(file.name, file.stem)] = file
     return {name: load(named[name]) for name in sorted(named)}
 
 

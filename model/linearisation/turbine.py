@@ -139,9 +139,11 @@ def fixed_frame(records: Sequence[Linearisation], blades: int = 3) -> Linearisat
     # narrow. The speeds of one simulation bound the true mean over the time between them.
     revolutions = 1 - 1 / len(records)
     bound = speed_range * abs(mean.rotor_speed) / (2 * np.pi * revolutions)
-    generator = (np.array(mean.state_dof) == GENERATOR) & (mean.state_rate == 1)
-    bounded = mean.state_derivative.clip(-bound, bound)
-    return replace(mean, state_derivative=np.where(generator, bounded, mean.state_derivative))
+    derivative, dofs, rate = mean.state_derivative, np.array(mean.state_dof), mean.state_rate == 1
+    derivative = np.where(rate & (dofs == GENERATOR), derivative.clip(-bound, bound), derivative)
+    # The elastic motions about the shaft have the same bias, and their true mean is zero.
+    elastic = rate & np.isin(dofs, ("drivetrain", "edge1_collective"))
+    return replace(mean, state_derivative=np.where(elastic, 0.0, derivative))
 
 
 def second_order(record: Linearisation, mass: NDArray) -> SecondOrder:

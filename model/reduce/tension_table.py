@@ -101,7 +101,8 @@ class TensionTable:
         expected = partial(np.average, axis=0, weights=np.outer(weights, weights).ravel())
         slope, variance = expected(slopes), expected((values - expected(values)) ** 2)
         linear = np.einsum("ki,ij,kj->k", slope, covariance, slope)
-        unloaded = (values.min(axis=0) <= 0) & (linear > 0)
+        anchor = np.char.startswith(self.outputs, "T_a")
+        unloaded = anchor & (values.min(axis=0) <= 0) & (linear > 0)
         slope[unloaded] *= np.sqrt(variance[unloaded] / linear[unloaded])[:, None]
         return slope
 

@@ -14,11 +14,11 @@ import fowtio
 from fowtio import cache
 from fowtio.analysis.analyse import analyse
 from fowtio.analysis.operating_point import operating_points
-from fowtio.analysis.turbine import controlled
 from fowtio.checks import model_alerts
 from fowtio.formats.openfast.edit import set_values
 from model.aero import aerodynamics
 from model.hydro import coefficients
+from model.rotor import closed_loop
 from model.rotor.linear_controller import RotorSchedule
 from model.structure.tower import Tower
 from model.structure.turbine import RigidBody, Rotor
@@ -188,7 +188,7 @@ def test_unchanged_parts_are_not_computed_again(models, monkeypatch, tmp_path):
     steps = (
         counted(coefficients, "refined"),
         counted(aerodynamics, "blade_performance"),
-        counted(controlled, "random_records"),
+        counted(closed_loop, "random_records"),
     )
     monkeypatch.delenv(cache.REUSE_VARIABLE)  # counting changes no value
     for changed, calls in (  # the rotor is simulated again whenever its mean tilt changes

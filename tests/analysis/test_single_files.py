@@ -245,7 +245,7 @@ def test_reference_point_shifts_the_turbine(study):
         ({}, [], "HydroFile.*MooringFile.*PtfmMass.*PtfmCM.*PtfmIner.*NLin is missing"),
         (FLOATER | {"PtfmMass": 3.85e6}, [WHOLE], "not that of the study"),  # without ballast
         (FLOATER | {"PtfmMass": 1.34e7}, [WHOLE], "tower-base loads"),
-        (FLOATER | {"PtfmCM": "0 0 -13.2"}, [WHOLE], "not that of the study"),
+        (FLOATER | {"PtfmCM": "0 0 -13.0"}, [WHOLE], "not that of the study"),
         (FLOATER | {"PtfmCM": "0 -13"}, [ALONE], "line 8: PtfmCM.*3 numbers"),
         (FLOATER, [row(0, "parked/main.1.lin", "turbine")], "Contents is turbine.*whole system"),
         (FLOATER, [ALONE, row(8, "turbine/U08/m.[1-4].lin", "system")], "Contents is system"),

@@ -286,13 +286,13 @@ def test_mass_from_a_file_without_load_inputs(trial, refused):
 
 
 def test_turbine_on_springs_without_its_deck(cli, trial):
-    """Springs and dampers are identified, with a warning; 2 % allows for the estimated dampers."""
+    """Springs and dampers are identified, with a note; 2 % allows for the estimated dampers."""
     study = trial(rows=[ROW.format(wind=11.0, deck="-", mass="auto")], copy=COPY, wind=11.0)
     command = ("run", study, "--json", "--no-figures", "-o", study.parent / "out")
     known = json.loads(cli(*command).out)
     (study.parent / "linearisation" / "turbine" / "U11" / "turbine.fst").unlink()
     found = json.loads(cli(*command).out)
-    assert any("LinDamping" in str(a) for a in found["alerts"] if a["severity"] == "warning")
+    assert any("below the tower is estimated" in str(a) for a in found["alerts"])
     for name in ("PtfmSurge", "PtfmPitch", "TwrBsMyt"):
         for key in ("mean", "std"):
             expected = known["statistics"][name][key]

@@ -178,7 +178,7 @@ def test_reference_studies_have_the_published_periods(tmp_path, name):
 
 
 def test_a_study_needs_an_empty_folder_and_a_known_name(tmp_path):
-    with pytest.raises(FowtioError, match="there are oc4, oc4_files, oc3_spar"):
+    with pytest.raises(FowtioError, match="there are oc4, oc4_files, oc3_fast7, oc3_spar"):
         start_study(tmp_path / "study", "oc5")
     (tmp_path / "file").write_text("")
     with pytest.raises(FowtioError, match="not empty"):

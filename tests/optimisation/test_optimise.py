@@ -427,15 +427,15 @@ def test_equivalent_loads_of_the_life_add_up_with_the_time(tuscany):
     study = replace(tuscany, bands=FEW, drag_model="relative")
     design = np.array([14.0, 45.0, 24.5, 810.0, 820.0])
 
-    def equivalent(probabilities):
-        return (
-            DesignModel(replace(study, probabilities=probabilities))
-            .design(design)
-            .value("equivalent_moment")
-        )
-
-    one, other = equivalent({"u09": 1.0}), equivalent({"u17": 1.0})
-    both = equivalent({"u09": 0.3, "u17": 0.2})
+    one, other, both = (
+        DesignModel(replace(study, probabilities=probabilities)).design(design)
+        for probabilities in ({"u09": 1.0}, {"u17": 1.0}, {"u09": 0.3, "u17": 0.2})
+    )
+    # The resultant has the worst direction of each table, which the side force of the rotor turns.
+    assert both.value("equivalent_moment") == pytest.approx(
+        both.lifetime_dels()["TwrBsMyt"] / 1e6, rel=1e-3
+    )
+    one, other, both = (each.lifetime_dels()["TwrBsMyt"] for each in (one, other, both))
     assert both**4 == pytest.approx(0.3 * one**4 + 0.2 * other**4, rel=1e-9)
 
 

@@ -146,5 +146,5 @@ def test_points_are_independent():
 
 
 def test_teeter_has_no_mass_here():
-    with pytest.raises(ValueError, match="no mass for teeter; linearise with LinInputs = 2"):
+    with pytest.raises(ValueError, match="no mass for teeter; lock it"):
         mass_of(turbine(), ("surge", "teeter"))

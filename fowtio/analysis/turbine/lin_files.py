@@ -59,7 +59,12 @@ class LinFiles:
             return []
         if self.inputs.complete:
             return [LoadInputs(record).mass for record in self.records]
-        return [mass for mass in map(written_mass, self.records) if mass is not None]
+        masses = [mass for mass in map(written_mass, self.records) if mass is not None]
+        if self.entry.mass == "lin" and not masses:
+            hint = f"Set MassMatrix to auto, or use {self.advice('LinInputs = 2', 'MdlOrder 2')}"
+            expected = "a mass matrix or the load inputs that give it"
+            raise FormatError(self.records[0].source, expected=expected, hint=hint)
+        return masses
 
     @property
     def mass(self) -> np.ndarray | None:
