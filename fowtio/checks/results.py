@@ -242,7 +242,7 @@ def _unloaded_anchors(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if names := unloaded_anchors(item):
         yield (
             f"Seabed friction reduces {', '.join(names)} to zero at times in {item.case.name!r}."
-            " Maximum and DEL are then too low, by 30 % or more, and the minimum is zero."
+            " Maximum and DEL can then be too low by 30 % or more, and the minimum is zero."
         )
 
 

@@ -163,6 +163,7 @@ class QuasiStaticMooring(Force):
         values = np.zeros((len(_DEVIATIONS), *std.shape))
         tension = mooring_state(self.system, offsets).anchor_tension
         values[..., lines] = np.einsum("nkbk->nbk", tension[..., lines])
+        values *= values[np.abs(_DEVIATIONS) <= 3].any(axis=0)  # rarer loads are not resolved
         mean = np.tensordot(_PROBABILITY, values, 1)
         ratio = np.sqrt(np.tensordot(_PROBABILITY, (values - mean) ** 2, 1)) / std
         kinked = near_zero & (values.min(axis=0) == 0)
