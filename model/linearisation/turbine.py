@@ -141,8 +141,8 @@ def fixed_frame(records: Sequence[Linearisation], blades: int = 3) -> Linearisat
     bound = speed_range * abs(mean.rotor_speed) / (2 * np.pi * revolutions)
     derivative, dofs, rate = mean.state_derivative, np.array(mean.state_dof), mean.state_rate == 1
     derivative = np.where(rate & (dofs == GENERATOR), derivative.clip(-bound, bound), derivative)
-    # The elastic motions about the shaft have the same bias, and their true mean is zero.
-    elastic = rate & np.isin(dofs, ("drivetrain", "edge1_collective"))
+    # The elastic motions of the rotor have the same bias, and their true mean is zero.
+    elastic = rate & [dof == "drivetrain" or dof.endswith("_collective") for dof in dofs]
     return replace(mean, state_derivative=np.where(elastic, 0.0, derivative))
 
 

@@ -60,7 +60,7 @@ class LinFiles:
         if self.inputs.complete:
             return [LoadInputs(record).mass for record in self.records]
         masses = [mass for mass in map(written_mass, self.records) if mass is not None]
-        if self.entry.mass == "lin" and not masses:
+        if self.entry.mass == "lin" and not (masses or self.inputs.columns("ED Platform")):
             hint = f"Set MassMatrix to auto, or use {self.advice('LinInputs = 2', 'MdlOrder 2')}"
             expected = "a mass matrix or the load inputs that give it"
             raise FormatError(self.records[0].source, expected=expected, hint=hint)
