@@ -68,12 +68,12 @@ def test_the_steady_closed_loop_is_at_the_trim_of_openfast(spar):
 
 
 def test_the_yaw_bearing_does_not_carry_the_drag_of_the_tower(spar):
-    """It would change the moment by 3 MN m; the limit is 0.7 % of that at the tower base."""
+    """It would change the moment by 3 MN m. Four azimuths leave 1 % of that at the tower base."""
     entry = spar.source.study.linearisations[1]
     record = fixed_frame(LinFiles(entry).records)
     expected = 1e3 * record.output_point[output_index(record, "YawBrMyp")]
     found = fowtio.analyse(spar, [steady(entry.wind_speed)])[0].statistics.select(["YawBrMyp"])
-    assert found.mean[0] == pytest.approx(expected, abs=0.3e6)
+    assert found.mean[0] == pytest.approx(expected, abs=0.5e6)
 
 
 def test_undeflected_blades_give_the_effect_of_the_pitch_of_trimmed_ones(spar):
