@@ -232,30 +232,6 @@ def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         yield from slack_lines(item.statistics, model.mooring.line_names, item.case.name)
 
 
-@check(
-    "loads",
-    "unloaded_anchor",
-    WARNING,
-    "Simulate the FMU, which has the nonlinear tension, or set the friction to zero.",
-)
-def _unloaded_anchors(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    if names := unloaded_anchors(item):
-        yield (
-            f"Seabed friction reduces {', '.join(names)} to zero at times in {item.case.name!r}."
-            " Maximum and DEL can then be too low by 30 % or more, and the minimum is zero."
-        )
-
-
-def unloaded_anchors(item: LoadCaseResult) -> list[str]:
-    """Return the anchor tensions whose Gaussian minimum is negative because of seabed friction."""
-    mooring, statistics = item.point.system.mooring, item.statistics
-    if mooring is None:
-        return []
-    minimum = dict(zip(statistics.names, statistics.minimum, strict=True))
-    names = (f"T_a[{k + 1}]" for k in np.flatnonzero(mooring.seabed_friction))
-    return [name for name in names if minimum.get(name, 0.0) < 0]
-
-
 def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Iterator[str]:
     """Yield the line most likely to go slack; one load case in twenty is worth a simulation."""
     lines = tension_channels(s.names)

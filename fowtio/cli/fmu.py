@@ -15,7 +15,7 @@ app = typer.Typer()
 
 @app.command(
     epilog=examples(
-        "fmu my_study/oc4.fowt --wind-speed 18 --check",
+        "fmu my_study/oc4.fowt --check",
         "fmu my_study/oc4_operating.fowt --controller none -o turbine.fmu",
     )
 )

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from itertools import compress
 from pathlib import Path
 
 import numpy as np
 
-from fowtio.checks.results import unloaded_anchors
 from fowtio.fmu.accuracy import FATIGUE_TOLERANCE, TOLERANCE
 from fowtio.fmu.export import Exported
 from fowtio.fmu.names import input_name
@@ -145,17 +145,16 @@ def _simulations(exported: Exported, path: Path) -> Iterator[Finding]:
         if any(statistic.excess > 1 for statistic in found):
             # Rare events make the scatter of few hours an uncertain measure of their error.
             found = simulate_load_case(exported, path, MORE_SEEDS)
-        yield _judged(name, found, _incomparable(exported))
+        yield _judged(name, found, _resonant_channels(exported))
 
 
-def _judged(name: str, found: Sequence[SimulatedStatistic], left_out: dict[str, str]) -> Finding:
+def _judged(name: str, found: Sequence[SimulatedStatistic], left_out: Sequence[str]) -> Finding:
     """Return the finding that names all statistics beyond their tolerance, or else the worst."""
     ranked = sorted(found, key=lambda statistic: -statistic.excess)
     failed = [statistic for statistic in ranked if statistic.excess > 1]
     text = f"largest error beyond sampling: {', '.join(map(str, failed or ranked[:1]))}"
-    for reason in dict.fromkeys(left_out.values()):
-        channels = (channel for channel, why in left_out.items() if why == reason)
-        text += f"; not compared, because {reason}: {', '.join(channels)}"
+    if left_out:
+        text += f"; not compared, because a resonance is almost undamped: {', '.join(left_out)}"
     return Finding(name=name, passed=not failed, text=text)
 
 
@@ -166,19 +165,18 @@ def _moving_channels(exported: Exported) -> list[str]:
     return [name for name in moving if name in outputs]
 
 
-def _incomparable(exported: Exported) -> dict[str, str]:
-    """Return the channels for which simulation and `analyse` cannot agree, with the reasons."""
-    result, reasons = exported.linearised.result, {}
-    unloaded = unloaded_anchors(result)
-    for name in _moving_channels(exported):
-        spectrum = result.spectra[:, result.channels.index(name)]
-        variance, square = np.trapezoid([spectrum, spectrum**2], result.omega)
-        # For a single mode this is 1 / (ζ ω), the time in which its response builds up.
-        if 2 * np.pi * square > 2 * _transient(exported) * variance**2:
-            reasons[name] = "an almost undamped resonance does not build up in the simulation"
-        elif name in unloaded:
-            reasons[name] = "only the FMU has the kink of an unloaded anchor"
-    return reasons
+def _resonant_channels(exported: Exported) -> list[str]:
+    """Return the channels that consist of a resonance too narrow for the simulation.
+
+    Such a resonance falls between the harmonics of the internal sea and wind, and does not build up
+    within the initial transient.
+    """
+    result, names = exported.linearised.result, _moving_channels(exported)
+    spectra = result.spectra[:, [result.channels.index(name) for name in names]].T
+    variance, square = np.trapezoid([spectra, spectra**2], result.omega)
+    # For a single mode this is 1 / (ζ ω), the time in which its response builds up.
+    build_up = 2 * np.pi * square / variance**2
+    return list(compress(names, build_up > 2 * _transient(exported)))
 
 
 def _not_simulated(exported: Exported) -> str:
@@ -212,7 +210,7 @@ def simulate_load_case(
     """Simulate one period of the internal sea and wind per seed, and compare it with `analyse`."""
     known = exported.linearised.result.statistics
     outputs = {v.channel: v.name for v in exported.description.of_kind("output")}
-    left_out = _incomparable(exported)
+    left_out = _resonant_channels(exported)
     known = known.select([name for name in _moving_channels(exported) if name not in left_out])
     step = min(2 * exported.description.part, STEP)  # an elastic rotor needs 20 samples a second
     count, means, moments = round(REPEAT_PERIOD / step), [], []

@@ -28,6 +28,7 @@ from model.loads.channels import LinearOutputs, join_outputs
 from model.loads.sections import anchor_tensions
 from model.reduce import ports
 from model.reduce.excitation import ExcitationFit, fit_live_force
+from model.reduce.exciting_drag import drag_growth, grown_filter, growth_ports, with_exciting_drag
 from model.reduce.ports import DEVIATIONS, WAVE_FORCES, ConnectionPoint, Port
 from model.reduce.reduction import WAVE_STEP, Reduction
 from model.reduce.sensitivity import fitting_frequencies
@@ -130,22 +131,26 @@ def linearise(
     solved = _solved(assembly, cases, dynamic_lines=moorings and has_waves(case))
     own = cases.index(case)
     solved[own] = with_sea_headings(solved[own], headings, sea="sea" in groups)
+    if len(cases) > 1:
+        solved[own] = replace(solved[own], waves=with_exciting_drag(solved[own].waves))
+    growth = [_drag_growth(each, solved[own]) for each in solved]
     indices = separation(headings, solved[own].waves.heading).argmin(axis=1).tolist()
     columns = {"elevation" + f"_{k + 1}" * bool(k): index for k, index in enumerate(indices)}
-    reductions = _reductions(solved, own, columns, elevations="elevation" in groups)
+    reductions = _reductions(solved, own, columns, growth, elevations="elevation" in groups)
     solved[own] = replace(solved[own], waves=reductions[own].waves)
     point = solved[own].result.point
     held = point.system.mooring if moorings else None
     reach = ports.linear_range(held, point.mean, PLATFORM_DOFS)
     inside = inside_of(solved, reductions, own, groups, reach if held else None, controller)
     loads = load_columns(inside, reductions[own].equations)
-    linear, bounds = zip(
-        *(
-            _reduced(_space(each.result, fits, point, groups, loads, attached, moorings), order)
-            for each, fits in zip(solved, reductions, strict=True)
-        ),
-        strict=True,
-    )
+    load_ports = [Port(name=ports.load_port(n), unit=u, acts={n: 1.0}) for n, u in loads.items()]
+    reduced = []
+    for each, fits, factors in zip(solved, reductions, growth, strict=True):
+        drag_ports = growth_ports(factors) if inside.sea and len(cases) > 1 else []
+        load_inputs = [*load_ports, *drag_ports]
+        space = _space(each.result, fits, point, groups, load_inputs, attached, moorings)
+        reduced.append(_reduced(space, order))
+    linear, bounds = zip(*reduced, strict=True)
     spaces = [
         _with_moorings(linear[k], solved[k].result, point, inside, k) for k in range(len(cases))
     ]
@@ -241,8 +246,18 @@ def fitted_channels(point: OperatingPoint) -> LinearOutputs:
     return replace(joined, depth=point.outputs.depth, gravity=point.outputs.gravity)
 
 
+def _drag_growth(solved: SolvedCase, reference: SolvedCase) -> np.ndarray:
+    spectrum = solved.result.response.excitation.wave_spectrum
+    return drag_growth(solved.waves, reference.waves, spectrum)
+
+
 def _reductions(
-    solved: Sequence[SolvedCase], own: int, columns: Mapping[str, int], *, elevations: bool
+    solved: Sequence[SolvedCase],
+    own: int,
+    columns: Mapping[str, int],
+    growth: Sequence[np.ndarray],
+    *,
+    elevations: bool,
 ) -> list[Reduction]:
     """Fit radiation and wave loads in the load case, and all other forces at each wind speed."""
     first = solved[own].reduced(columns, elevations=elevations, jointly=False)
@@ -253,7 +268,9 @@ def _reductions(
     out = []
     for k, each in enumerate(solved):
         main = int(each.result.response.excitation.wave_spectrum.sum(axis=1).argmax())
-        out.append(first if k == own else each.reduced({"elevation": main}, like=first))
+        filters = {name: grown_filter(fit, growth[k]) for name, fit in first.excitation.items()}
+        like = replace(first, excitation=filters)
+        out.append(like if k == own else each.reduced({"elevation": main}, like=like))
     return out
 
 
@@ -272,18 +289,18 @@ def _space(
     reduction: Reduction,
     reference: OperatingPoint,
     groups: Collection[str],
-    loads: Mapping[str, str],
+    loads: Sequence[Port],
     attached: Sequence[ConnectionPoint],
     moorings: bool,
 ) -> StateSpace:
-    """Return the state space of one operating point, with an input for each of the loads."""
+    """Return the state space of one operating point, whose inputs include given loads."""
     point, equations = result.point, reduction.equations
     system, mean = point.system, point.mean
     if not moorings and system.mooring is not None and mean.mooring is not None:
         attached = [*attached, *ports.fairlead_points(system.mooring, mean.mooring)]
         system = replace(system, mooring=None)
     inputs = [Port(name=name, unit="m", acts={name: 1.0}) for name in reduction.excitation]
-    inputs += [Port(name=ports.load_port(n), unit=unit, acts={n: 1.0}) for n, unit in loads.items()]
+    inputs += loads
     inputs += ports.wind_ports(point.wind_speed) if point.wind_speed else []
     if point.controlled is not None:
         inputs += ports.rotor_ports(system, mean, point.controlled.rotor)

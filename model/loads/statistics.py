@@ -26,6 +26,7 @@ from model.loads.fatigue import (
     stress_moments,
     wohler_exponents,
 )
+from model.loads.kinks import kink_range_factor
 from model.loads.lifetime import channel_moments
 from model.loads.non_gaussian import channel_shape
 from model.loads.periodic import Harmonics, added_extremes
@@ -45,6 +46,7 @@ from model.loads.resultants import (
 )
 from model.loads.rotating import RotatingLoads
 from model.loads.synthesis import range_factor
+from model.mooring.quasi_static import LEVELS
 from model.rotor.response import THRUST
 from model.system.closed_loop import RotorSimulation
 from model.system.response import Response
@@ -275,6 +277,9 @@ def statistics(
         if rotor is not None:  # `_with_rotor` scales Dirlik's DEL to the count of the simulation
             factor[..., np.isin(found.names, np.delete(ROTOR_CHANNELS, THRUST))] = 1.0
         found = with_range_factor(found, factor)
+    if response.restoring is not None and response.restoring.kinked is not None:
+        tensions = response.restoring.kinked[..., outputs.line_end, :]
+        found = _with_kinks(found, tensions * (outputs.line_end >= 0)[:, None], spectra, omega)
     projected = periodic.combined(rows) if periodic else None
     resultants = [
         _resultant(name, random, projected, spectra, omega) for name in resultant_names(outputs)
@@ -314,6 +319,36 @@ def with_periodic(random: Statistics, periodic: Harmonics | None) -> Statistics:
 def with_range_factor(dirlik: Statistics, factor: np.ndarray) -> Statistics:
     """Return statistics whose DELs are Dirlik's times a `range_factor` (..., c)."""
     return replace(dirlik, equivalent=dirlik.equivalent * factor, range_factor=factor)
+
+
+def _with_kinks(
+    linear: Statistics, tensions: np.ndarray, spectra: np.ndarray | None, omega: np.ndarray
+) -> Statistics:
+    """Return the extremes and, with PSDs (..., c, n), the DELs of tensions (..., c, z) with a kink.
+
+    Channels whose tensions are all zero remain as they are; see `model.loads.kinks`.
+    """
+    above, below, std = linear.extreme.copy(), linear.extreme_below.copy(), linear.std
+    factor = np.ones(std.shape)
+    for k in map(tuple, np.argwhere(tensions.any(axis=-1) & (std > 0))):
+        lowest, highest = np.interp([-below[k], above[k]], LEVELS * std[k], tensions[k])
+        above[k], below[k] = max(highest - linear.mean[k], 0.0), linear.mean[k] - lowest
+        if spectra is not None:
+            factor[k] = kink_range_factor(
+                tensions[k],
+                spectra[k],
+                omega,
+                rate=linear.rate[k],
+                shape=(linear.skewness[k], linear.kurtosis[k]),
+                exponent=float(linear.exponent[k[-1]]),
+            )
+    return replace(
+        linear,
+        equivalent=linear.equivalent * factor,
+        range_factor=linear.range_factor * factor,
+        extreme=above,
+        extreme_below=below,
+    )
 
 
 def moment_statistics(

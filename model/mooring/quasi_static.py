@@ -31,8 +31,8 @@ MIN_RELAXATION = 0.05
 STALLED_AFTER = 30  # updates
 INITIAL_RADIUS = 0.2  # change of a principal variance over the largest one
 _NODE, _WEIGHT = np.sqrt(3.0), 1 / 6  # outer points of the Gauss-Hermite rule
-_DEVIATIONS = np.linspace(-4, 4, 17)  # standard deviations, for tensions with a kink
-_PROBABILITY = np.exp(-(_DEVIATIONS**2) / 2) / np.exp(-(_DEVIATIONS**2) / 2).sum()
+LEVELS = np.linspace(-4.5, 4.5, 19)  # standard deviations, for tensions with a kink
+_PROBABILITY = np.exp(-(LEVELS**2) / 2) / np.exp(-(LEVELS**2) / 2).sum()
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -46,6 +46,9 @@ class MeanRestoring:
     force, stiffness : (b, d), (b, d, d) array
     tension, gradient : (b, 2 l), (b, 2 l, d) array
         Tension at the fairleads, then at the anchors, and its derivative.
+    kinked : (b, 2 l, z) array, optional
+        Tensions at the `LEVELS` of their linear part, where friction reduces them to zero at times.
+        All others are zero.
     """
 
     mean: np.ndarray
@@ -54,6 +57,7 @@ class MeanRestoring:
     stiffness: np.ndarray
     tension: np.ndarray
     gradient: np.ndarray
+    kinked: np.ndarray | None = None
 
     def about(self, mean: np.ndarray) -> MeanRestoring:
         """Extrapolate force and tensions to other mean positions (b, d)."""
@@ -159,11 +163,11 @@ class QuasiStaticMooring(Force):
             return restoring
         std = np.where(std > 0, std, np.inf)
         directions = (spread / std[..., None])[:, lines].swapaxes(0, 1)
-        offsets = restoring.mean + np.multiply.outer(_DEVIATIONS, directions)
-        values = np.zeros((len(_DEVIATIONS), *std.shape))
+        offsets = restoring.mean + np.multiply.outer(LEVELS, directions)
+        values = np.zeros((len(LEVELS), *std.shape))
         tension = mooring_state(self.system, offsets).anchor_tension
         values[..., lines] = np.einsum("nkbk->nbk", tension[..., lines])
-        values *= values[np.abs(_DEVIATIONS) <= 3].any(axis=0)  # rarer loads are not resolved
+        values *= values[np.abs(LEVELS) <= 3].any(axis=0)  # rarer loads are not resolved
         mean = np.tensordot(_PROBABILITY, values, 1)
         ratio = np.sqrt(np.tensordot(_PROBABILITY, (values - mean) ** 2, 1)) / std
         kinked = near_zero & (values.min(axis=0) == 0)
@@ -172,6 +176,7 @@ class QuasiStaticMooring(Force):
             restoring,
             tension=np.hstack([fairlead_mean, np.where(kinked, mean, anchor_mean)]),
             gradient=np.hstack([fairlead, anchor]),
+            kinked=np.moveaxis(np.dstack([0 * values, values * kinked]), 0, -1),
         )
 
 

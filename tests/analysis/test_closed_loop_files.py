@@ -19,6 +19,7 @@ from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.results.report.figures import drawings
 from fowtio.results.report.run import write_results
 from fowtio.results.rotor_comparison import compare_flexible_rotor
+from model.dynamics.force import ConstantMatrices
 from model.linearisation.turbine import fixed_frame, input_columns, mechanical_dofs, output_index
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
@@ -181,12 +182,17 @@ def rosco(tmp_path_factory):
 
 
 @pytest.mark.reference
-def test_rosco_s_linearisations_float_at_their_operating_points(rosco):
-    """At 8 m/s this DISCON.IN holds a rotor speed 7 % above the files', so it is left out."""
+def test_rosco_s_linearisations_float_at_their_operating_points(rosco, tmp_path):
+    """At 8 m/s the files turn at 0.5495 rad/s, a tip-speed ratio of 8.45; DISCON.IN has 9."""
+    source = rosco.parts.controller
+    shutil.copyfile(read_discon(source).performance_file, tmp_path / "Cp_Ct_Cq.IEA15MW.txt")
+    slower = tmp_path / "DISCON.IN"
+    slower.write_text(re.sub(r"\S+(?= *! *VS_TSRopt)", "8.45", source.read_text()))
     closed = fowtio.build(rosco)
+    as_linearised = fowtio.build(replace(rosco, parts=replace(rosco.parts, controller=slower)))
     held = fowtio.build(replace(rosco, parts=replace(rosco.parts, controller=None)))
     for entry in rosco.linearisations:
-        for model in (held, closed) if entry.wind_speed > 8 else (held,):
+        for model in (held, closed if entry.wind_speed > 8 else as_linearised):
             result = fowtio.analyse(model, [steady(entry.wind_speed)])[0]
             mean = result.statistics.select(CHANNELS[:2]).mean
             assert mean == pytest.approx(trimmed_position(entry)[[0, 2]], rel=0.05)
@@ -204,6 +210,20 @@ def test_the_fmu_of_rosco_s_linearisations_has_the_controller(rosco, tmp_path):
     series = fmpy.simulate_fmu(str(tmp_path / "rosco.fmu"), stop_time=900, output_interval=0.5)
     assert series["Rotor.Speed"].mean() == pytest.approx(0.79168, rel=0.02)  # PC_RefSpd
     assert series["Rotor.BladePitch"].std() > np.radians(1.0)
+
+
+@pytest.mark.reference
+@pytest.mark.extended
+def test_with_lateral_damping_the_check_compares_every_channel(rosco, tmp_path):
+    """About 1 % of critical damping. At 18 m/s the upwind anchor is unloaded most of the time."""
+    damping = ConstantMatrices("lateral", ("sway", "roll", "yaw"), damping=np.diag([1e5, 3e8, 1e8]))
+    study = replace(rosco, states=(replace(rosco.states[0], wind_speed=18.0),))
+    model = replace(fowtio.build(study), additional=damping)
+    exported = fowtio.export_fmu(model, tmp_path / "rosco.fmu", wind_speeds=[18.0])
+    finding = fowtio.check_fmu(exported)[-1]
+    assert finding.passed
+    assert "not compared" not in finding.text
+    assert exported.linearised.result.statistics.select(["T_a[1]"]).minimum == 0
 
 
 @pytest.mark.reference
@@ -226,12 +246,6 @@ def test_a_resonance_in_a_negligible_channel_is_no_warning(planar):
     assert planar["steady"].statistics.select(["PtfmYaw"]).std < np.radians(0.01)
     alerts = [a for a in planar.alerts if a.code in ("undamped", "light_damping")]
     assert not [a.message for a in alerts if "'steady'" in a.message]
-
-
-@pytest.mark.reference
-def test_an_anchor_that_friction_unloads_is_a_warning(planar):
-    (alert,) = (a for a in planar.alerts if a.code == "unloaded_anchor" and "rated" in a.states)
-    assert "T_a[1]" in alert.message
 
 
 @pytest.mark.reference

@@ -399,6 +399,15 @@ def test_without_moorings_the_fairleads_are_points(oc4, tmp_path):
     assert push[-1, 0] - still[0, 0] > 1e5 / mooring.stiffness[0, 0]  # nothing holds it
 
 
+@pytest.mark.extended
+def test_the_exciting_drag_follows_the_wind_speed(oc4, tmp_path):
+    """Turbulence raises the heave drag by 40 % from 11 to 24 m/s. Without it heave errs by 3 %."""
+    exported = export_fmu(oc4, tmp_path / "two.fmu", state="operating", wind_speeds=[24.0])
+    errors = [e for e in exported.errors if e.channel == "PtfmHeave" and e.wind_speed == 24]
+    assert {e.waves for e in errors} >= {"sea", "elevation"}
+    assert max(e.error for e in errors) < 0.01
+
+
 @pytest.mark.slow
 def test_the_operating_range(oc4, tmp_path):
     """One FMU from 8 to 24 m/s: after each change of the wind the mean offsets of that operating

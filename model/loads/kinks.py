@@ -1,0 +1,47 @@
+"""Extremes and fatigue of anchor tensions that seabed friction reduces to zero at times.
+
+Such a tension is a function of its linear part, which `MeanRestoring.kinked` tabulates. It is a
+transformed Gaussian process (I. Rychlik, P. Johannesson and M. R. Leadbetter, Marine Structures 10,
+1997), whose extremes are the transformed extremes.
+"""
+
+from __future__ import annotations
+
+import numpy as np
+
+from model import fourier
+from model.loads.extremes import hermite_ratio
+from model.loads.synthesis import SAMPLES_PER_UPCROSSING
+from model.mooring.quasi_static import LEVELS
+from model.rotor.cycles import record_damage
+
+_SAMPLES = 2**16  # 2,700 upcrossings of the mean, of which 30 reach three standard deviations
+
+
+def kink_range_factor(
+    tension: np.ndarray,
+    spectrum: np.ndarray,
+    omega: np.ndarray,
+    *,
+    rate: float,
+    shape: tuple[float, float],
+    exponent: float,
+) -> float:
+    """Return the rainflow DEL of a tension over that of a linear one with the same variance.
+
+    Parameters
+    ----------
+    tension : (z,) array
+        At the `LEVELS` [N].
+    spectrum, omega : (n,) arrays
+        One-sided PSD of the linear tension [N²/(rad/s)], and its frequencies [rad/s].
+    rate, shape
+        Its upcrossings of the mean [1/s], and its skewness and excess kurtosis.
+    """
+    lines = fourier.harmonics(_SAMPLES, 1 / (SAMPLES_PER_UPCROSSING * rate))
+    phasors = fourier.random_phasors(np.random.default_rng(0), len(lines))
+    linear = fourier.series(fourier.spectral_amplitudes(lines, omega, spectrum) * phasors, _SAMPLES)
+    level = linear / linear.std()
+    kinked = np.interp(level * hermite_ratio(level, *shape), LEVELS, tension)
+    damage = record_damage(np.array([kinked, linear]), exponent)
+    return float((damage[0] / damage[1]) ** (1 / exponent))
