@@ -16,7 +16,7 @@ ROSCO_VERSION = 2.10.6
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
 unexport PYTHONDONTWRITEBYTECODE  # dependencies are compiled when they are first used; most never are
 
-.PHONY: demo test openfast scorecard references differential lock oldest docs bench clean
+.PHONY: demo test openfast scorecard references differential lock oldest docs bench release clean
 
 $(VENV)/.installed: pyproject.toml requirements.lock
 	@test -x $(BIN)/pip || $(PYTHON) -m venv $(VENV)
@@ -92,11 +92,17 @@ docs: $(VENV)/.tested
 	$(BIN)/mkdocs build --quiet
 	@echo build/site/index.html
 
-# Processor times beside version 0.3.0, RAFT and OpenFAST; long load tables; two processes on two idle cores
+# The main jobs against their limits; RAFT and OpenFAST; long load tables; two processes on two idle cores
 bench: $(VENV)/.tested openfast
-	$(BIN)/python benchmarks/bench_versions.py --repeat $(REPEAT) $(ACCEPTED)
+	$(BIN)/python benchmarks/speed.py $(ACCEPTED)
+	$(BIN)/python benchmarks/bench_peers.py --repeat $(REPEAT) $(ACCEPTED)
 	$(BIN)/python benchmarks/bench_loads.py scale $(ACCEPTED)
 	$(BIN)/python benchmarks/bench_loads.py jobs $(ACCEPTED)
+
+# What continuous integration leaves out; see CONTRIBUTING.md.
+release: $(VENV)/.tested openfast
+	PATH="$(abspath $(BIN)):$$PATH" $(BIN)/pytest -n 2 -m slow
+	$(MAKE) bench oldest
 
 clean:
 	rm -rf $(VENV) $(OUT)

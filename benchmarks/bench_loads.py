@@ -5,7 +5,7 @@
     python benchmarks/bench_loads.py accuracy [--step 1] [--record FILE] [--keep FOLDER]
 
 `scale` runs the command on synthetic records, or tables, in which every row has its own wind, wind
-sea, swell, current and directions. Version 0.3.0 solves every row, so 70 give its time per row.
+sea, swell, current and directions.
 `jobs` solves every row of a table in one and in two processes; it needs two idle cores.
 `accuracy` solves every row of one year, and compares the interpolation, with several seeds, and the
 hand-over to OpenFAST with that. The default study is OC4 with linearisation files.
@@ -28,7 +28,7 @@ from tempfile import TemporaryDirectory, mkdtemp
 from unittest.mock import patch
 
 import numpy as np
-from bench_versions import ONE_THREAD, ROOT, VERSION_030, extract
+from bench_peers import ONE_THREAD, ROOT
 from hindcast_record import write_record, write_table
 from speed_page import printed_block
 
@@ -45,10 +45,10 @@ from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.load_case_table import Conditions
 
 
-def command(folder: Path, *words: object, tree: Path = ROOT) -> tuple[float, float, float, dict]:
+def command(folder: Path, *words: object) -> tuple[float, float, float, dict]:
     """Run `fowtio loads`; return elapsed and processor time [s], peak memory [MB] and its JSON."""
     arguments = [*map(str, (sys.executable, "-m", "fowtio", "loads", *words)), "--no-figures"]
-    own = {"PYTHONPATH": str(tree), "FOWTIO_CACHE": mkdtemp(dir=folder)}  # no earlier results
+    own = {"PYTHONPATH": str(ROOT), "FOWTIO_CACHE": mkdtemp(dir=folder)}  # no earlier results
     environment, start = os.environ | ONE_THREAD | own, time.monotonic()
     with subprocess.Popen(
         [*arguments, "--json"], cwd=folder, env=environment, stdout=subprocess.PIPE
@@ -56,14 +56,14 @@ def command(folder: Path, *words: object, tree: Path = ROOT) -> tuple[float, flo
         output = process.stdout.read()
         _, status, usage = os.wait4(process.pid, 0)
     if os.waitstatus_to_exitcode(status) not in (0, 3):
-        raise SystemExit(f"'{' '.join(arguments)}' failed with the code in {tree}")
+        raise SystemExit(f"'{' '.join(arguments)}' failed")
     processor = usage.ru_utime + usage.ru_stime
     return time.monotonic() - start, processor, usage.ru_maxrss / 1024, json.loads(output)
 
 
-def table_time(folder: Path, study: Path, rows: int, tree: Path = ROOT) -> float:
+def table_time(folder: Path, study: Path, rows: int) -> float:
     """Return the processor time [s] of a table; a first call also compiles modules and kernels."""
-    return command(folder, study, "--cases", write_table(folder / "table.csv", rows), tree=tree)[1]
+    return command(folder, study, "--cases", write_table(folder / "table.csv", rows))[1]
 
 
 def largest_error(errors: dict[str, float]) -> float:
@@ -72,21 +72,16 @@ def largest_error(errors: dict[str, float]) -> float:
 
 
 def scale(options: argparse.Namespace, folder: Path) -> None:
-    """Print time and memory for several lengths, and the speed per row over that of 0.3.0."""
-    old = extract(VERSION_030, folder / "before")
+    """Print time and memory for several lengths."""
     table_time(folder, options.study, 10)
-    _, few, many = (table_time(folder, options.study, rows, old) for rows in (10, 10, 70))
-    before = (many - few) / 60
-    print(f"Rows with their own directions. Version 0.3.0: {1e3 * before:.0f} ms for each row")
-    print("    rows  solved  processor [s]  speed-up  memory [MB]  bound [%]  hand-over  error [%]")
+    print("    rows  solved  processor [s]  memory [MB]  bound [%]  hand-over  error [%]")
     for rows in options.rows or (100, 1000, 10_000, 175_320):
         path = (write_table if options.table else write_record)(folder / "rows.csv", rows)
         _, seconds, memory, data = command(folder, options.study, "--cases", path)
         bounds, design = data.get("interpolation", {}).get("error_bounds", {}), data["design"]
         loads = [x for n, x in bounds.items() if n not in design or design[n]["unit"] in LOAD_UNITS]
-        speed_up = (few + before * (rows - 10)) / seconds
         print(
-            f"{rows:8}{data['states']:8}{seconds:15.0f}{speed_up:10.1f}"
+            f"{rows:8}{data['states']:8}{seconds:15.0f}"
             f"{memory:13.0f}{100 * max(loads, default=0):11.2f}{len(data['handover']['hours']):11}"
             f"{largest_error(data['handover']['del_errors']):11.2f}"
             + f"  {len(data['failed'])} rows failed"

@@ -20,6 +20,7 @@ import pandas as pd
 
 import fowtio
 from fowtio.analysis.frequencies import is_excited
+from fowtio.analysis.turbine.controlled import FEWEST_RECORDS
 from fowtio.checks import loads_alerts
 
 VALIDATION = Path(__file__).resolve().parents[1] / "validation"
@@ -32,7 +33,9 @@ def changes(model, cases, settings, *, realisations: bool = True) -> pd.DataFram
     finer = replace(
         settings,
         frequency_count=FACTOR * settings.frequency_count,
-        realisations=(FACTOR if realisations else 1) * settings.realisations,
+        realisations=FACTOR * (settings.realisations or FEWEST_RECORDS)
+        if realisations
+        else settings.realisations,
     )
     tables = {}
     for default, fine in zip(

@@ -16,8 +16,8 @@ The steps of `run_study`, to change things between them: `load` a study, `build`
 Files: `read` any supported file, `convert` it, or call the reader of one kind: `read_deck`,
 `read_hydro`, `read_linearisation`, `read_timeseries`.
 
-More: `validate` against OpenFAST, `export_fmu`, `fatigue_study`, `contour_study`, `cost_study`,
-`optimise_study`.
+More: `sweep` design variants, `validate` against OpenFAST, `export_fmu`, `fatigue_study`,
+`contour_study`, `cost_study`, `optimise_study`.
 
 Numbers are in SI units, angles in rad, frequencies in rad/s unless a name says Hz. Time series have
 the units of their files. Errors are subclasses of `FowtioError`.

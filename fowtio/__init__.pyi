@@ -82,3 +82,4 @@ from model.mooring.quasi_static import QuasiStaticMooring as QuasiStaticMooring
 from model.mooring.system import MooringSystem as MooringSystem
 
 __version__: str
+from fowtio.results.sweep import sweep as sweep

@@ -70,6 +70,16 @@ def _is_path(value: object) -> bool:
     return hasattr(value, "__fspath__")
 
 
+def element(value: Any, path: str) -> Any:
+    """Return the element with a dotted name as in `changed`, or None if there is none."""
+    for name in path.split("."):
+        if name.isdigit() and isinstance(value, tuple | np.ndarray):
+            value = value[int(name)] if int(name) < len(value) else None
+        else:
+            value = getattr(value, name, None)
+    return value
+
+
 def changed(value: Any, path: str, change: Callable[[Any], Any]) -> Any:
     """Return a copy in which a function is applied to the element with a dotted name.
 

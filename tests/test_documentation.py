@@ -25,12 +25,7 @@ from model.metocean.joint_distribution import sample
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = {path.stem: path for path in [*sorted((ROOT / "docs").rglob("*.md")), ROOT / "README.md"]}
-TUTORIALS = {
-    "first_deck": (),
-    "spar_from_a_drawing": (),
-    "client_report": (),
-    "without_a_deck": pytest.mark.extended,
-}
+TUTORIALS = ("first_deck", "spar_from_a_drawing", "client_report", "without_a_deck")
 LONG_PAGES = ("couple", "optimisation", "state_space")
 # Regular expressions for commands. All other commands of the pages run in continuous integration.
 NOT_RUN = (
@@ -80,7 +75,8 @@ class Command(NamedTuple):
         return any(re.search(pattern, self.line) for pattern in patterns)
 
 
-@pytest.mark.parametrize("name", [pytest.param(n, marks=m) for n, m in TUTORIALS.items()])
+@pytest.mark.parametrize("name", TUTORIALS)
+@pytest.mark.extended
 def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "120")

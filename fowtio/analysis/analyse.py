@@ -23,7 +23,14 @@ from fowtio.analysis.frequencies import (
 )
 from fowtio.analysis.member_qtf import reference_sea
 from fowtio.analysis.model import Model
-from fowtio.analysis.operating_point import OperatingPoint, case_label, design_points, turbine_model
+from fowtio.analysis.operating_point import (
+    OperatingPoint,
+    case_label,
+    check_headings,
+    design_points,
+    turbine_model,
+    variant_point,
+)
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.analysis.rotor_simulation import rotor_simulations
 from fowtio.analysis.turbine.controlled import ControlledTurbine
@@ -98,8 +105,9 @@ def iter_results(assembly: Assembly) -> Iterator[LoadCaseResult]:
     for batch in _batches(assembly):
         log.info(f"solving {batch.cases[0].name} ({solved} of {total} load cases solved)")
         results = _solve_batch(assembly.model, batch, assembly.settings)
-        if positions := locked_rotors(batch.point):
-            cases = {replace(c, parked=each): c for each in positions for c in batch.cases}
+        ultimate = [c for c in batch.cases if c.safety or assembly.settings.all_locked_rotors]
+        if positions := ultimate and locked_rotors(batch.point):
+            cases = {replace(c, parked=each): c for each in positions for c in ultimate}
             locked = locked.with_cases(list(cases))
             results = _over_azimuths(results, locked, cases)
         yield from results
@@ -139,7 +147,25 @@ def _over_azimuths(
         for item in _solve_batch(locked.model, batch, locked.settings):
             found[originals[item.case]] += of_each_blade(item)
     for item in results:
-        yield replace(item, all_statistics=item.all_statistics.covering(found[item.case]))
+        if item.case in found:
+            item = replace(item, all_statistics=item.all_statistics.covering(found[item.case]))
+        yield item
+
+
+def analyse_variant(model: Model, reference: LoadCaseResult) -> LoadCaseResult:
+    """Solve the load case of a reference result for another floater, approximately.
+
+    The linearised turbine, the frequency grid and the rotor simulation are those of the reference.
+    The extremes do not cover `locked_rotors`. See `analyse` for the errors.
+    """
+    case = reference.case
+    check_headings(model, [case])
+    point = variant_point(model, reference.point)
+    drift = wave_drift(model, point, case)
+    batch = _Batch(
+        cases=[case], point=point, omega=reference.omega, drift=drift, rotor=reference.rotor
+    )
+    return next(_solve_batch(model, batch, reference.settings))
 
 
 def analyse_designs(
@@ -373,7 +399,7 @@ def with_rotor(model: Model, point: OperatingPoint, rotor: RotorSimulation | Non
 def added_damping(model: Model, point: OperatingPoint) -> ConstantMatrices | None:
     """Return the damping of moored motions that have none; see `model.system.undamped`."""
     drag = model.options.drag_model != "none"
-    return finite_duration_damping(point.system, point.mean, point.modes, drag=drag)
+    return finite_duration_damping(point.system, point.mean, lambda: point.modes, drag=drag)
 
 
 def require_convergence(case: LoadCase, response: Response) -> None:

@@ -110,6 +110,8 @@ class OperatingPoint:
         With the yaw error.
     subtracted_parts : tuple of ConstantMatrices
         Parts of the linearised deck beside the turbine, subtracted from it.
+    mounted_turbine : TurbinePoint
+        The turbine as it was linearised, which another floater can take over.
     controlled : ControlledPoint or None
         Turbine with the deck's controller; None with speed and pitch as linearised.
     wind : WindState or None
@@ -132,6 +134,7 @@ class OperatingPoint:
     turbine_channels: TurbineChannels
     structure: TurbineStructure
     subtracted_parts: tuple[ConstantMatrices, ...]
+    mounted_turbine: TurbinePoint
     controlled: ControlledPoint | None = None
     wind: WindState | None = None
     notes: tuple[str | Alert, ...] = ()
@@ -303,6 +306,18 @@ def design_points(
         return list(_points(models, case.operation, _turbine_point(models[0], case, settings)))
 
 
+def variant_point(model: Model, reference: OperatingPoint) -> OperatingPoint:
+    """Return the operating point of another floater under the linearised turbine of a reference."""
+    operation, turbine = reference.operation, reference.mounted_turbine
+    with _as_model_error(model, mooring=True):
+        system = _system(model, operation, turbine)
+        mean = equilibrium(system)
+        (point,) = _with_channels([model], operation, reference.wind, [(turbine, system, mean)])
+        if np.linalg.eigvals(mean.stiffness).real.min() <= 0:
+            _ = point.modes  # decides on the static stability, but takes longer
+    return point
+
+
 def coupled_points(
     models: Sequence[Model], cases: Sequence[LoadCase], settings: Settings, balance: Balance
 ) -> list[OperatingPoint]:
@@ -335,8 +350,8 @@ def _turbine_point(model: Model, case: LoadCase, settings: Settings) -> TurbineP
 def _key(
     model: Model, operation: Operation, settings: Settings, without: Sequence[str] = ()
 ) -> str | None:
-    """Return the key of an aeroelastic turbine in wind; other points take too little time."""
-    if not (operation.wind_speed > 0 and is_aeroelastic(model, operation)):
+    """Return the key of an aeroelastic turbine; other points take too little time."""
+    if not is_aeroelastic(model, operation):
         return None
     names = (item.name for item in fields(Model) if item.name not in ("source", *without))
     return content_key([getattr(model, name) for name in names], operation, settings)
@@ -420,6 +435,7 @@ def _with_channels(
             turbine_channels=turbine.channels,
             structure=structure,
             subtracted_parts=point.subtracted_parts,
+            mounted_turbine=point,
             controlled=point.controlled,
             wind=wind,
             notes=point.notes,

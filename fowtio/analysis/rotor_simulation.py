@@ -31,14 +31,9 @@ from model.loads.channels import channel_response, response_spectra
 from model.loads.fatigue import STEEL_EXPONENT
 from model.loads.rotating import RotatingLoads
 from model.loads.statistics import ESTIMATES, statistics
+from model.rotor.closed_loop import Sample
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
-from model.system.closed_loop import (
-    ClosedLoopSolution,
-    RotorSimulation,
-    replicates,
-    solve_closed_loop,
-    summarise,
-)
+from model.system.closed_loop import RotorSimulation, replicates, solve_closed_loop, summarise
 from model.system.response import Response, solve
 
 # Width of a level: the smaller of two fractions. validation/scripts/rotor_sampling.py --seas
@@ -47,9 +42,6 @@ _OF_TIP_SPEED, _OF_TURBULENCE = 0.005, 0.4
 # Peak periods over 2π/sqrt(g/L), which is 10 s for OC4. The two lowest levels prefer the first.
 _PERIODS = (1.0, 0.65, 1.4)
 _MILD_HEIGHT = 0.15  # of the length scale L: the highest reference sea of the lowest level
-# Within 3.6 standard deviations of rated wind speed the controller changes its region. The sampling
-# variance is then more than 4 times as large, and 4 times as many records are simulated.
-_NEAR_RATED, _NEAR_RATED_FACTOR = 3.6, 4
 
 
 @dataclass(frozen=True, eq=False)
@@ -111,13 +103,16 @@ class RotorSimulator:
     def _hub_velocity(self, seas: Sequence[SeaState]) -> tuple[float, float, float]:
         """Return Hs, and standard deviation and mean frequency of the hub velocity in the waves.
 
-        The RAO is that of small waves without drag, so that all seas of equal headings share it.
+        The RAO is that of small waves without drag and line dynamics, so that all seas of equal
+        headings share it.
         """
         headings, system = tuple(wave_headings(seas)), self.point.system
 
         def gains() -> np.ndarray:
             still = calm(self.omega, headings)
-            rao = solve(system, self.point.mean, still, self.settings, drag="none").to_wave
+            static_lines = system.mooring and replace(system.mooring, dynamics=None)
+            linear = replace(system, mooring=static_lines)
+            rao = solve(linear, self.point.mean, still, self.settings, drag="none").to_wave
             return np.abs(self.omega * (rao @ self._at_rest.nacelle.rows(system.dofs)[0])) ** 2
 
         if headings not in self._hub_gains:
@@ -160,15 +155,16 @@ class RotorSimulator:
             return solve(system, point.mean, excitation, settings, drag=drag)
 
         wind = point.rotor_in_wind
-        distance = abs(point.wind_speed - controlled.rotor.rated_wind_speed) / controlled.wind_std
-        count = settings.realisations * (_NEAR_RATED_FACTOR if distance < _NEAR_RATED else 1)
-        groups = wind.records(excitation, count, settings.seed)
-        solution = solve_closed_loop(wind, groups, solve_with, self._at_rest)
-        whole = summarise(solution, STEEL_EXPONENT)
-        return replace(whole, standard_error=self._standard_errors(whole, solution))
+        records = wind.records(excitation, controlled.realisations, settings.seed)
+        solution = solve_closed_loop(wind, records, solve_with, self._at_rest)
+        whole = summarise(solution, int(STEEL_EXPONENT))
+        if not settings.standard_errors:
+            return whole
+        errors = self._standard_errors(whole, solution.sample, solve_with(solution.rotor))
+        return replace(whole, standard_error=errors)
 
     def _standard_errors(
-        self, whole: RotorSimulation, solution: ClosedLoopSolution
+        self, whole: RotorSimulation, sample: Sample, solved: Response
     ) -> dict[str, np.ndarray]:
         """Return the scatter of the `ESTIMATES` over replicates, by channel.
 
@@ -176,11 +172,11 @@ class RotorSimulator:
         response to the inputs of the simulation varies; the remaining spectra are constant.
         """
         point, values = self.point, []
-        outputs, simulated = replace(point.outputs, lag=None), solution.response.to_rotor_inputs()
-        rest = response_spectra(point_channels(point, solution.response), solution.response)
+        outputs, simulated = replace(point.outputs, lag=None), solved.to_rotor_inputs()
+        rest = response_spectra(point_channels(point, solved), solved)
         rest -= response_spectra(channel_response(point.outputs, simulated), simulated)
         rotating = RotatingLoads(np.maximum(rest, 0.0), None, 0 * rest)
-        estimates = replicates(whole, replace(solution, response=simulated))
+        estimates = replicates(whole, sample, solved)
         stiffness, signals = point.mean.stiffness, np.isin(point.system.dofs, ROTOR_SIGNALS)
         static = np.zeros((len(signals), len(ROTOR_SIGNALS)))
         static[signals], others = np.eye(len(ROTOR_SIGNALS)), stiffness[~signals]

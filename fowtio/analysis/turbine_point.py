@@ -34,6 +34,8 @@ class ControlledPoint:
         Of the `ROTOR_SIGNALS` with the hub at rest.
     mean_errors : (g, k) array
         Replicates of the sampling error in the mean `ROTOR_SIGNALS` of the equilibrium.
+    realisations : int
+        Number of records in which the rotor is to be simulated on the floater.
     """
 
     in_wind: RotorInWind
@@ -42,6 +44,7 @@ class ControlledPoint:
     wind_std: float
     speed_std: float
     mean_errors: np.ndarray
+    realisations: int
 
     @property
     def rotor(self) -> ControlledRotor:

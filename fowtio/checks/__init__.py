@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from weakref import WeakKeyDictionary
 
 from fowtio.alerts import INFO, Alert, by_severity, require_plausible
 from fowtio.analysis.assembly import Assembly
@@ -57,6 +58,7 @@ SUBJECTS = (
     site,
 )
 """Modules whose import registers their checks."""
+_OF_MODELS: WeakKeyDictionary[Model, list[Alert]] = WeakKeyDictionary()  # a model cannot change
 
 
 def site_alerts(model: Model, site: Site) -> tuple[Alert, ...]:
@@ -82,10 +84,12 @@ def model_alerts(
 
 def table_alerts(model: Model, cases: Sequence[LoadCase]) -> list[Alert]:
     """Return the `model_alerts` about the model and the names of all load cases."""
-    out = run_checks("input", (model,), ())
-    if model.source and model.source.deck:
-        out += run_checks("hydrodyn", (model, model.source.deck.hydrodyn), ())
-    return _merged([*out, *run_checks("cases", (model, cases), ())])
+    if model not in _OF_MODELS:
+        alerts = run_checks("input", (model,), ())
+        if model.source and model.source.deck:
+            alerts += run_checks("hydrodyn", (model, model.source.deck.hydrodyn), ())
+        _OF_MODELS[model] = alerts
+    return _merged([*_OF_MODELS[model], *run_checks("cases", (model, cases), ())])
 
 
 def point_alerts(

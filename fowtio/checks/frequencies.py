@@ -20,8 +20,7 @@ from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, moments, wave_spectrum
 from model.frequencies import integration_weights
-from model.loads.channels import MOTION_CHANNELS
-from model.loads.statistics import ESTIMATES
+from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
 from model.system.undamped import SEA_STATE
 
 _WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
@@ -167,17 +166,14 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
         )
 
 
-@check("loads", "sampling_error", INFO, "Four times NRealisations halves it.")
+@check("loads", "sampling_error", INFO, "NRealisations sets the number of wind records.")
 def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A channel that rarely leaves a limit of the controller has few events in the records."""
-    found = item.statistics
-    error = found.standard_error[:, ESTIMATES.index("std")] / np.where(
-        found.std > 0, found.std, np.inf
-    )
-    if error[k := error.argmax()] > ALERT_TOLERANCE / 2:
+    if item.rotor is not None and (error := item.rotor.std_error.max()) > ALERT_TOLERANCE / 2:
         yield (
-            f"The standard deviation of {found.names[k]} in {item.case.name!r} has a standard "
-            f"error of {100 * error[k]:.2g} %."
+            f"The standard deviation of {ROTOR_CHANNELS[item.rotor.std_error.argmax()]} in "
+            f"{item.case.name!r} has a standard error of {100 * error:.2g} % with "
+            f"{len(item.rotor.signals.probability)} wind records."
         )
 
 

@@ -24,7 +24,7 @@ from model.loads.sections import relative_elevation
 from model.loads.statistics import Statistics
 from model.mooring.system import mooring_state
 from model.system.closed_loop import PASS_TOLERANCE
-from model.system.limit_cycle import limit_amplitude
+from model.system.limit_cycle import drag_damping_ratio, limit_amplitude
 from model.system.response import Response
 
 DAMPING_MARGIN = 0.003
@@ -33,6 +33,7 @@ pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not 
 """
 SLACK_REMEDY = "Slack lines cause snap loads. Simulate the load case in the time domain."
 _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
+_CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to drag surely reaches
 
 
 @check("loads", "unstable", ERROR, "Check the damping.")
@@ -95,7 +96,11 @@ def _unstable_modes(
     point: OperatingPoint, response: Response, case_name: str
 ) -> Iterator[tuple[str, float, str]]:
     """Yield name, damping ratio and a sentence for each unstable mode, with a load case's drag."""
-    if np.all(point.modes.damping_ratio >= -1e-4):  # drag only dissipates energy
+    ratios = point.modes.damping_ratio
+    doubtful = np.flatnonzero(ratios < -1e-4).tolist()  # drag only dissipates energy
+    damping = response.drag_damping
+    added = [drag_damping_ratio(point.system, point.modes, k, damping) for k in doubtful]
+    if np.all(ratios[doubtful] + _CERTAIN_DRAG * np.array(added) > 0):
         return
     modes = point.modes_with_drag(response)
     drag = "drag included" if _has_drag(point) else "and the hull has no drag"

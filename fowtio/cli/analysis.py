@@ -8,6 +8,7 @@ import typer
 from fowtio.atomic import output_folder
 from fowtio.cli.options import (
     CASE,
+    IMAGES,
     OUT,
     WIND_SPEEDS,
     examples,
@@ -34,15 +35,19 @@ def run(
     ],
     out: Annotated[Path | None, folder_option("results/NAME")] = None,
     figures: Annotated[bool, option("draw figures and write the report")] = True,
+    images: IMAGES = False,
+    sheets: Annotated[
+        bool, typer.Option("--sheets", help="add RAOs and spectra to the workbook")
+    ] = False,
 ) -> Document:
     """Analyse studies: periods, RAOs, responses and loads.
 
-    The folder of each study gets a report, a workbook, a netCDF file and figures. A farm has no
-    netCDF file.
+    The folder of each study gets a report, a summary workbook and a netCDF file with all RAOs and
+    spectra. A farm has no netCDF file.
     """
     from fowtio.results.batch import run_studies
 
-    return run_studies(cases, out, figures=figures)
+    return run_studies(cases, out, figures=figures, images=images, sheets=sheets)
 
 
 @app.command(
@@ -76,7 +81,9 @@ def explore(
     epilog=examples("modes my_study/oc4.fowt", "modes main.fst --wind-speeds 0,4:24:2 -o campbell")
 )
 @presented
-def modes(case: CASE, wind_speeds: WIND_SPEEDS = None, out: OUT = None) -> Document:
+def modes(
+    case: CASE, wind_speeds: WIND_SPEEDS = None, out: OUT = None, images: IMAGES = False
+) -> Document:
     """Natural periods, damping ratios and mode shapes.
 
     With -o, a report with the Campbell diagram and a workbook are written.
@@ -94,8 +101,10 @@ def modes(case: CASE, wind_speeds: WIND_SPEEDS = None, out: OUT = None) -> Docum
 
         if speeds:
             raise typer.BadParameter("a farm takes its winds from the load cases of its study")
-        return write_document(farm_model_document(study), out)
-    return write_document(modes_document(assemble_study(study, speeds=speeds or None)), out)
+        return write_document(farm_model_document(study), out, images=images)
+    return write_document(
+        modes_document(assemble_study(study, speeds=speeds or None)), out, images=images
+    )
 
 
 @app.command(epilog=examples("history my_study/oc4.fowt --state storm --duration 3600"))
@@ -121,6 +130,7 @@ def history(
 def tower(
     deck: Annotated[Path, typer.Argument(help="study, primary file (.fst) or ElastoDyn file")],
     out: OUT = None,
+    images: IMAGES = False,
 ) -> Document:
     """Natural frequencies and mode shapes of a tower.
 
@@ -130,7 +140,7 @@ def tower(
     from fowtio.report.folder import write_document
     from fowtio.results.tower import tower_document, tower_report
 
-    return write_document(tower_document(tower_report(deck)), out)
+    return write_document(tower_document(tower_report(deck)), out, images=images)
 
 
 @app.command(epilog=examples("bench my_study/oc4.fowt"))

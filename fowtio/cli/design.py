@@ -6,7 +6,7 @@ from typing import Annotated
 import typer
 
 from fowtio.atomic import inside, output_folder
-from fowtio.cli.options import OUT, examples, folder_option, option, presented
+from fowtio.cli.options import FIGURES, IMAGES, OUT, examples, folder_option, option, presented
 from fowtio.report.document import Document, Rows
 
 app = typer.Typer()
@@ -22,7 +22,8 @@ def bem(
         Path | None,
         typer.Option("--compare", help="coefficients to compare with: file, folder or stem"),
     ] = None,
-    figures: Annotated[bool, option("draw figures")] = True,
+    figures: FIGURES = True,
+    images: IMAGES = False,
 ) -> Document:
     """Compute the hydrodynamic coefficients of a hull.
 
@@ -34,14 +35,15 @@ def bem(
 
     folder = output_folder(out, f"{hull.stem}_bem")
     document = solve_hull_file(hull, folder, jobs=jobs, reference=against)
-    return write_document(document, folder, figures=figures)
+    return write_document(document, folder, figures=figures, images=images)
 
 
 @app.command(epilog=examples("cost tuscany", "cost designs.cost -o results/cost"))
 @presented
 def cost(
     designs: Annotated[str, typer.Argument(help="cost file (.cost) or name of a bundled one")],
-    figures: Annotated[bool, option("draw figures")] = True,
+    figures: FIGURES = True,
+    images: IMAGES = False,
     out: OUT = None,
 ) -> Document:
     """Itemised cost of floating foundations with their anchors."""
@@ -49,7 +51,7 @@ def cost(
     from fowtio.lifetime.cost.study import cost_study
     from fowtio.report.folder import write_document
 
-    return write_document(cost_document(cost_study(designs)), out, figures=figures)
+    return write_document(cost_document(cost_study(designs)), out, figures=figures, images=images)
 
 
 @app.command(
@@ -68,7 +70,8 @@ def optimise_command(
         bool, typer.Option("--fresh", help="start again, without the history in the folder")
     ] = False,
     fmu: Annotated[bool, typer.Option("--fmu", help="also export the optima as FMUs")] = False,
-    figures: Annotated[bool, option("draw figures")] = True,
+    figures: FIGURES = True,
+    images: IMAGES = False,
 ) -> Document:
     """Optimise hull and moorings.
 
@@ -86,6 +89,7 @@ def optimise_command(
         fresh=fresh,
         fmu=fmu,
         figures=figures,
+        images=images,
     )
 
 

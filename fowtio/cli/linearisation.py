@@ -9,6 +9,8 @@ import typer
 from fowtio.atomic import output_folder
 from fowtio.cli.options import (
     CASE,
+    FIGURES,
+    IMAGES,
     WIND_SPEEDS,
     examples,
     folder_option,
@@ -103,7 +105,8 @@ def mbc(
     max_frequency: Annotated[
         float, typer.Option(min=0, help="of the modes in the diagram [Hz]")
     ] = 3.0,
-    figures: Annotated[bool, option("draw figures")] = True,
+    figures: FIGURES = True,
+    images: IMAGES = False,
 ) -> Document:
     """Multi-blade coordinates and Campbell diagram of .lin files.
 
@@ -115,7 +118,7 @@ def mbc(
     from fowtio.report.folder import write_document
 
     document = mbc_document(mbc(files), axis, max_frequency)
-    return write_document(document, output_folder(out, "mbc"), figures=figures)
+    return write_document(document, output_folder(out, "mbc"), figures=figures, images=images)
 
 
 @app.command(
@@ -137,7 +140,8 @@ def statespace(
         list[float] | None, option("of a wave input [deg]; repeatable; default: of the seas")
     ] = None,
     waves: Annotated[bool, option("wave elevation inputs")] = True,
-    figures: Annotated[bool, option("draw figures")] = True,
+    figures: FIGURES = True,
+    images: IMAGES = False,
 ) -> Document:
     """Export a load case as a state space, with a MATLAB file.
 
@@ -153,4 +157,4 @@ def statespace(
     folder = output_folder(out, f"{case.stem}_state_space")
     headings = ([radians(angle) for angle in heading or ()] or None) if waves else []
     model = state_space(case, state, loop=loop, steady_wind=steady_wind, headings=headings)
-    return write_document(state_space_document(model, case), folder, figures=figures)
+    return write_document(state_space_document(model, case), folder, figures=figures, images=images)

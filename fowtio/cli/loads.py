@@ -7,7 +7,16 @@ from typing import Annotated
 import typer
 
 from fowtio.atomic import inside, output_folder, remove_files
-from fowtio.cli.options import CASE, OUT, examples, folder_option, option, presented
+from fowtio.cli.options import (
+    CASE,
+    FIGURES,
+    IMAGES,
+    OUT,
+    examples,
+    folder_option,
+    option,
+    presented,
+)
 from fowtio.report.document import Document
 
 app = typer.Typer()
@@ -40,7 +49,8 @@ def contour(
     method: Annotated[str, option("fit: likelihood or least_squares")] = "likelihood",
     case: Annotated[Path | None, option("study for which to find the governing sea state")] = None,
     channel: Annotated[str, option("channel to maximise, with --case")] = "TwrBsMxyt",
-    figures: Annotated[bool, option("draw figures")] = True,
+    figures: FIGURES = True,
+    images: IMAGES = False,
     out: OUT = None,
 ) -> Document:
     """Environmental contours of a site or of a metocean record.
@@ -65,7 +75,7 @@ def contour(
         case=case,
         channel=channel,
     )
-    return write_document(contours_document(contours), out, figures=figures)
+    return write_document(contours_document(contours), out, figures=figures, images=images)
 
 
 @app.command("fatigue", hidden=True)
@@ -174,7 +184,8 @@ def loads(
     hours: Annotated[int, option("hours per load case, with --verify")] = 5,
     jobs: Annotated[int, typer.Option(min=1, help="number of processes")] = 1,
     dask: Annotated[str | None, option("address of a Dask scheduler (host:port)")] = None,
-    figures: Annotated[bool, option("draw figures")] = True,
+    figures: FIGURES = True,
+    images: IMAGES = False,
     out: Annotated[Path | None, folder_option("results/NAME_loads")] = None,
 ) -> Document:
     """Fatigue, extremes and mooring checks of many load cases.
@@ -252,6 +263,6 @@ def loads(
             work=work,
         )
         document = with_handover(fatigue_document(lifetime), hand_over(lifetime, work), folder)
-    document = write_document(document, folder, figures=figures)
+    document = write_document(document, folder, figures=figures, images=images)
     remove_files(unfinished, "?" * 32 + ".npz")
     return document

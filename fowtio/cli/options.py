@@ -56,6 +56,10 @@ WIND_SPEEDS = Annotated[
 ]
 CASE = Annotated[Path, typer.Argument(help="study file (.fowt) or OpenFAST primary file (.fst)")]
 OUT = Annotated[Path | None, folder_option("none, nothing is written")]
+FIGURES = Annotated[bool, option("draw the figures of the report")]
+IMAGES = Annotated[
+    bool, typer.Option("--images", help="also write the figures as PNG and SVG files")
+]
 JSON = Annotated[bool, typer.Option("--json", help="print one JSON document and nothing else")]
 DECK_LIBRARIES = Annotated[
     bool,

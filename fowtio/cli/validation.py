@@ -6,7 +6,16 @@ from typing import Annotated
 import typer
 
 from fowtio.atomic import output_folder
-from fowtio.cli.options import CASE, DECK_LIBRARIES, examples, folder_option, option, presented
+from fowtio.cli.options import (
+    CASE,
+    DECK_LIBRARIES,
+    FIGURES,
+    IMAGES,
+    examples,
+    folder_option,
+    option,
+    presented,
+)
 from fowtio.report.document import Document
 from fowtio.report.terminal import print_document
 
@@ -36,7 +45,8 @@ def compare(
     discard: Annotated[
         float | None, option("initial transient to discard [s]; default: 600, at most a quarter")
     ] = None,
-    figures: Annotated[bool, option("draw figures")] = True,
+    figures: FIGURES = True,
+    images: IMAGES = False,
 ) -> Document:
     """Compare designs, versions of a deck, or programs."""
     from fowtio.report.folder import write_document
@@ -47,7 +57,9 @@ def compare(
     comparison = compare(sources, state=state, discard=discard)
     given = {"state": state, "discard": discard}
     options = [f"--{name}={value}" for name, value in given.items() if value is not None]
-    return write_document(comparison_document(comparison, options), folder, figures=figures)
+    return write_document(
+        comparison_document(comparison, options), folder, figures=figures, images=images
+    )
 
 
 @app.command(epilog=examples("validate my_study/oc4.fowt"))
@@ -63,7 +75,8 @@ def validate(
             help="also solve every record with quadratic drag instead of its linearisation",
         ),
     ] = True,
-    figures: Annotated[bool, option("draw figures")] = True,
+    figures: FIGURES = True,
+    images: IMAGES = False,
     choices: Annotated[
         bool, option("also compare the drag models and tower-base loads that a study can choose")
     ] = False,
@@ -85,7 +98,9 @@ def validate(
 
     folder = output_folder(out, f"{case.stem}_validation")
     validation = validate_study(load(case), quadratic_drag=quadratic_drag, choices=choices)
-    return write_document(validation_document(validation, strict=strict), folder, figures=figures)
+    return write_document(
+        validation_document(validation, strict=strict), folder, figures=figures, images=images
+    )
 
 
 @app.command(
@@ -113,7 +128,8 @@ def calibrate(
             "AddBQuad of the recorded motions"
         ),
     ] = None,
-    figures: Annotated[bool, option("draw figures")] = True,
+    figures: FIGURES = True,
+    images: IMAGES = False,
 ) -> Document:
     """Fit damping or drag coefficients to decay tests and records.
 
@@ -128,7 +144,7 @@ def calibrate(
     folder = output_folder(out, f"{case.stem}_calibration")
     path = study_path(case, folder)
     document = calibration_document(calibrate(case, on=on or (), fit=fit or ()), path)
-    return write_document(document, folder, figures=figures)
+    return write_document(document, folder, figures=figures, images=images)
 
 
 @app.command(
@@ -173,7 +189,8 @@ def openfast(
     input_only: Annotated[
         bool, typer.Option("--input-only", help="write the input files and run nothing")
     ] = False,
-    figures: Annotated[bool, option("draw figures")] = True,
+    figures: FIGURES = True,
+    images: IMAGES = False,
 ) -> Document:
     """Run the load cases of a study in OpenFAST, and compare.
 
@@ -203,4 +220,4 @@ def openfast(
     tool = None if input_only else runs.find_program(program)
     announce = None if context.params["quiet"] or context.params["json"] else print_document
     document = report.run_openfast(study, folder, plan, tool, jobs=jobs, announce=announce)
-    return write_document(document, folder, figures=figures)
+    return write_document(document, folder, figures=figures, images=images)

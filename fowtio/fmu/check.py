@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import compress
 from pathlib import Path
 
 import numpy as np
 
+from fowtio.analysis.analyse import analyse
 from fowtio.fmu.accuracy import FATIGUE_TOLERANCE, TOLERANCE
 from fowtio.fmu.export import Exported
 from fowtio.fmu.names import input_name
@@ -208,7 +209,11 @@ def simulate_load_case(
     exported: Exported, path: str | Path, seeds: int = SEEDS
 ) -> list[SimulatedStatistic]:
     """Simulate one period of the internal sea and wind per seed, and compare it with `analyse`."""
-    known = exported.linearised.result.statistics
+    result = exported.linearised.result
+    if result.rotor is not None:
+        settings = replace(result.settings, standard_errors=True)
+        (result,) = analyse(result.model, [result.case], settings)
+    known = result.statistics
     outputs = {v.channel: v.name for v in exported.description.of_kind("output")}
     left_out = _resonant_channels(exported)
     known = known.select([name for name in _moving_channels(exported) if name not in left_out])

@@ -31,6 +31,7 @@ def run_optimisation(
     fresh: bool,
     fmu: bool,
     figures: bool,
+    images: bool = False,
 ) -> Document:
     """Run an optimisation study and write history, report and the designs found.
 
@@ -52,23 +53,29 @@ def run_optimisation(
     with workers(jobs, cluster) as mapper:
         result = optimise_study(study, folder, stages=stages or None, fresh=fresh, mapper=mapper)
         findings = findings_of(result)
-        document = write_document(optimisation_document(result, findings), folder, figures=figures)
+        document = write_document(
+            optimisation_document(result, findings), folder, figures=figures, images=images
+        )
         designs = _export_optima(result, folder, fmu)
-        files = [*document.files, *_write_loads(findings, designs, figures)]
+        files = [*document.files, *_write_loads(findings, designs, figures, images)]
     studies = Rows("studies of the designs", [(stage, str(p)) for stage, p in designs.items()])
     return replace(
         document, files=files, closing=[studies], data={**document.data, "designs": designs}
     )
 
 
-def _write_loads(findings: Findings, designs: dict[str, Path], figures: bool) -> list[Path]:
+def _write_loads(
+    findings: Findings, designs: dict[str, Path], figures: bool, images: bool
+) -> list[Path]:
     """Write the report of the design load cases beside the optima evaluated in them."""
     files: list[Path] = []
     for name, study in designs.items():
         lifetime = findings.shown[name].site_loads
         if lifetime is not None:
             folder = inside(study.parent, "loads")
-            files += write_document(fatigue_document(lifetime), folder, figures=figures).files
+            files += write_document(
+                fatigue_document(lifetime), folder, figures=figures, images=images
+            ).files
     return files
 
 

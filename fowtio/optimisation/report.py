@@ -40,7 +40,9 @@ _SI = {
 }
 _UNITS = {
     **dict.fromkeys(("ga_gap", "relative", "relative_difference", "margin"), "-"),
-    **dict.fromkeys(("generations", "seed", "realisations", "wind_grid"), "-"),
+    **dict.fromkeys(
+        ("generations", "seed", "realisations", "sampling_tolerance", "wind_grid"), "-"
+    ),
     **dict.fromkeys(("frequency_count", "tolerance", "max_iterations"), "-"),
     "frequencies": "Hz",
     "duration": "s",

@@ -18,12 +18,13 @@ from fowtio.report.workbook import Numbers, write_workbook
 
 
 def write_document(
-    document: Document, folder: str | Path | None, *, figures: bool = True
+    document: Document, folder: str | Path | None, *, figures: bool = True, images: bool = False
 ) -> Document:
     """Write a document and return it with its `files`. Nothing is written without a folder.
 
     The files of an earlier document of the same name are removed; other files stay. If anything
-    fails, the folder remains unchanged.
+    fails, the folder remains unchanged. `figures` are drawn into the report. With `images`, or if
+    there is no report, they are also written as PNG and SVG files.
     """
     if folder is None:
         return document
@@ -36,10 +37,11 @@ def write_document(
             log.info("writing the workbook")
             _write_sheets(document, temporary / f"{document.workbook or document.name}.xlsx")
         pictures = {}
-        if figures:
-            from fowtio.report.plot import save_all  # loads matplotlib
+        if figures or images:
+            from fowtio.report.plot import draw_all  # loads matplotlib
 
-            pictures = save_all(document.drawings, temporary / "figures")
+            as_files = images or document.cover is None
+            pictures = draw_all(document.drawings, temporary / "figures" if as_files else None)
         if document.cover is not None:
             log.info("writing the report")
             digests = {name: sha256(temporary / name) for name in _contents(temporary)}

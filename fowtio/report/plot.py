@@ -162,8 +162,8 @@ def view_axes(turn: float, elevation: float) -> np.ndarray:
     return np.stack([right, np.cross(to_viewer, right), to_viewer], axis=1)
 
 
-def save_all(drawings: Callable[[], Iterable[Drawing]], folder: Path) -> dict[str, Picture]:
-    """Draw all figures into a folder and return them by name."""
+def draw_all(drawings: Callable[[], Iterable[Drawing]], folder: Path | None) -> dict[str, Picture]:
+    """Return all figures for a page by name, and write them into a folder if one is given."""
     pictures = {}
     with mpl.rc_context(RC):
         for drawing in drawings():
@@ -171,25 +171,30 @@ def save_all(drawings: Callable[[], Iterable[Drawing]], folder: Path) -> dict[st
             name, k = drawing.name, 2
             while name in pictures:
                 name, k = f"{drawing.name}_{k}", k + 1
-            pictures[name] = save(replace(drawing, name=name), folder)
+            named = replace(drawing, name=name)
+            pictures[name] = picture(named)
+            if folder is not None:
+                save(named, folder)
     return pictures
 
 
-def save(drawing: Drawing, folder: Path) -> Picture:
-    """Write a drawing as PNG and SVG files and return it for a page.
-
-    Its colours become CSS variables there, which the dark theme changes.
-    """
-    name = safe_name(drawing.name)
-    save_figure(drawing.figure, folder / f"{name}.png")
+def picture(drawing: Drawing) -> Picture:
+    """Return a drawing for a page. Its colours are CSS variables, which the dark theme changes."""
     if isinstance(drawing.figure, Chart):
-        svg, page = chart_svg(drawing.figure), chart_html(drawing.figure)
+        page = chart_html(drawing.figure)
     else:
-        svg = _svg(drawing.figure, name)
+        svg = _svg(drawing.figure, safe_name(drawing.name))
         page = f'<div class="paper" role="img" aria-label="{escape(drawing.title)}">{svg}</div>'
-    write_file(folder / f"{name}.svg", svg)
     texts = {key: getattr(drawing, key) for key in ("name", "group", "title", "caption")}
     return Picture(**texts, html=_COLOUR.sub(lambda found: f"var(--c-{found[1].lower()})", page))
+
+
+def save(drawing: Drawing, folder: Path) -> None:
+    """Write a drawing as PNG and SVG files."""
+    name, figure = safe_name(drawing.name), drawing.figure
+    save_figure(figure, folder / f"{name}.png")
+    svg = chart_svg(figure) if isinstance(figure, Chart) else _svg(figure, name)
+    write_file(folder / f"{name}.svg", svg)
 
 
 def _svg(figure: Figure, name: str) -> str:

@@ -24,7 +24,12 @@ from fowtio.study.case import Study, load
 
 
 def run_studies(
-    paths: Sequence[Path], out: Path | None = None, *, figures: bool = True
+    paths: Sequence[Path],
+    out: Path | None = None,
+    *,
+    figures: bool = True,
+    images: bool = False,
+    sheets: bool = False,
 ) -> Document:
     """Read all studies, then analyse and write them. One that fails does not stop the others.
 
@@ -33,6 +38,8 @@ def run_studies(
     out : Path, optional
         Folder for the results of a single study, or for one folder per study; by default `results`
         with a folder per study.
+    figures, images, sheets : bool
+        See `write_results`. Without figures there is no report.
 
     Raises
     ------
@@ -51,7 +58,7 @@ def run_studies(
         try:
             folder = out if out is not None and single else _subfolder(out, label)
             with prefixed("" if single else label):
-                documents[label] = _run(study, folder, figures)
+                documents[label] = _run(study, folder, figures, images, sheets)
         except FowtioError as error:
             errors.append(error)
     if not documents:
@@ -64,13 +71,13 @@ def _subfolder(out: Path | None, label: str) -> Path:
     return inside(out or inside(".", "results"), *map(safe_name, label.split("/")))
 
 
-def _run(study: Study, folder: Path, figures: bool) -> Document:
+def _run(study: Study, folder: Path, figures: bool, images: bool, sheets: bool) -> Document:
     if study.farm is not None:
         farm = run_farm(build_farm(study))
         document, solved, attachments = farm_document(farm, "report"), bool(farm.loads), {}
     else:
-        results = run_study(study)
-        document, solved = run_document(results), bool(results.loads)
+        results = run_study(study.with_needed_linearisations())
+        document, solved = run_document(results, sheets=sheets), bool(results.loads)
         attachments = dict(document.attachments)
         if figures and document.passed:
             attachments[EXPLORER] = partial(write_beside_report, results)
@@ -82,7 +89,7 @@ def _run(study: Study, folder: Path, figures: bool) -> Document:
         attachments=attachments,
         data={**document.data, "folder": folder},
     )
-    return write_document(document, folder, figures=figures)
+    return write_document(document, folder, figures=figures, images=images)
 
 
 def _combined(errors: Sequence[FowtioError]) -> FowtioError:

@@ -20,7 +20,7 @@ from model.loads.statistics import ESTIMATES, Statistics
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
-_KEYS = {
+STATISTIC_KEYS = {
     "mean": "mean",
     "std": "std",
     "maximum": "expected_maximum",
@@ -66,7 +66,8 @@ class Labelled:
         pandas.DataFrame
             A row for every load case and channel; columns unit, mean, std, expected_maximum,
             expected_minimum, skewness, kurtosis, zero_crossing_period [s], equivalent_range and its
-            wohler_exponent. Columns such as std_standard_error hold the sampling errors.
+            wohler_exponent. Columns such as std_standard_error hold the sampling errors, which
+            are NaN unless `Settings.standard_errors` asks for them.
 
         Examples
         --------
@@ -157,9 +158,9 @@ def _figure(chart: Chart) -> Figure:
 
 def channel_statistics(found: Statistics) -> dict[str, dict[str, str | float]]:
     """Return the statistics of one load case by channel, with the keys of JSON and pandas."""
-    values = {key: getattr(found, attribute) for attribute, key in _KEYS.items()}
+    values = {key: getattr(found, attribute) for attribute, key in STATISTIC_KEYS.items()}
     for attribute, errors in zip(ESTIMATES, found.standard_error.T, strict=True):
-        values[f"{_KEYS[attribute]}_standard_error"] = errors
+        values[f"{STATISTIC_KEYS[attribute]}_standard_error"] = errors
     return {
         name: {"unit": found.units[k], **{key: float(row[k]) for key, row in values.items()}}
         for k, name in enumerate(found.names)

@@ -348,9 +348,9 @@ def is_simulated(item: LoadCaseResult) -> bool:
 
 
 def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
-    """Return the statistics of the rotor channels; None without a closed-loop simulation."""
+    """Return the statistics of the rotor channels; None unless they were estimated."""
     rows = []
-    for item in filter(is_simulated, loads):
+    for item in (item for item in loads if item.rotor and item.rotor.standard_error):
         found = item.statistics.select(ROTOR_CHANNELS)
         values = np.transpose([found.mean, found.std, found.minimum, found.maximum])
         for dof, row in zip(ROTOR_SIGNALS, values, strict=True):
@@ -384,8 +384,8 @@ def standard_errors(loads: Sequence[LoadCaseResult]) -> Table | None:
         title="Standard errors of the statistics" + f": {loads[0].case.name}" * (len(loads) == 1),
         columns=columns("Load case", "Channel", "Unit", *(f"{name} [{ROW}]" for name in headings)),
         rows=tuple(rows),
-        note=f"Sampling error of {loads[0].settings.realisations} closed-loop realisations. Four "
-        "times as many (NRealisations) halve it. It does not include the error of the model.",
+        note="Sampling error of the closed-loop simulation, which SamplingTol or NRealisations"
+        " reduces. It does not include the error of the model.",
     )
 
 

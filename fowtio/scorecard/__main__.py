@@ -49,7 +49,7 @@ def score(
         for name, study in find_studies(folder).items():
             log.info(f"analysing {name}")
             cases += score_study(name, study)
-        print_document(write_document(scorecard_document(cases), out))
+        print_document(write_document(scorecard_document(cases), out, images=accept))
     scores = all_scores(cases)
     if accept and baseline is not None:
         write_scores(scores, baseline)

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
-from itertools import pairwise
+from itertools import compress, pairwise
 from pathlib import Path
 from typing import Any
 
@@ -357,6 +357,27 @@ class Study:
             return ()
         return tuple(sorted(s for s in speeds if s > 0))
 
+    def with_needed_linearisations(self) -> Study:
+        """Return the study without the linearisations on which its load cases do not depend.
+
+        Without a deck, or in closed loop, all of them determine the turbine.
+        """
+        if self.deck is None or self.parts.controller or not (self.states and self.wind_speeds):
+            return self
+        speeds = np.array([entry.wind_speed for entry in self.linearisations])
+        needed = np.zeros(len(speeds), dtype=bool)
+        for case in self.states:
+            distance = speeds - case.wind_speed
+            if (same := np.abs(distance) < SAME_SPEED).any():
+                needed |= same
+            elif case.wind_speed > 0:
+                below = distance[distance < 0].max(initial=-np.inf)
+                above = distance[distance > 0].min(initial=np.inf)
+                needed |= (distance == below) | (distance == above)
+        if not speeds[needed].any():  # without any in wind, the deck's controller would take over
+            needed |= speeds == speeds[speeds > 0].min(initial=np.inf)
+        return replace(self, linearisations=tuple(compress(self.linearisations, needed)))
+
 
 SETTINGS = defaults_of(
     Settings,
@@ -370,8 +391,15 @@ SETTINGS = defaults_of(
         "NRealisations",
         "realisations",
         _COUNTS["realisations"],
-        "wind records of the rotor simulation",
+        "wind records of the rotor simulation; by default from SamplingTol",
     ),
+    Value(
+        "SamplingTol",
+        "sampling_tolerance",
+        number(above=0),
+        "relative sampling error of σ of thrust and speed",
+    ),
+    Value("StandardErrors", "standard_errors", FLAG, "also the sampling errors of all statistics"),
     Value(
         "WindGrid", "wind_grid", _COUNTS["wind_grid"], "points along each side of the wind field"
     ),
@@ -379,6 +407,7 @@ SETTINGS = defaults_of(
     Value(
         "Duration", "duration", number("s", above=0), "reference period of the expected extremes"
     ),
+    Value("AllLockedRotors", "all_locked_rotors", FLAG, "also for load cases with Safety 0"),
     Value("DELMethod", "del_method", choice(DEL_METHODS), "method of damage-equivalent loads"),
 )
 _EXTRAS = defaults_of(

@@ -119,7 +119,8 @@ def validate(
     >>> fowtio.validate(fowtio.build(study), study.references[0], quadratic_drag=False).verdict
     """
     assembly = as_assembly(model)
-    (prediction,) = solve_cases(assembly, [assembly.named_case(reference.state)])
+    with_errors = replace(assembly, settings=replace(assembly.settings, standard_errors=True))
+    (prediction,) = solve_cases(with_errors, [assembly.named_case(reference.state)])
     log.info(f"reading the reference of {reference.state}")
     given = reference.files if series is None else series
     sources = [given] if isinstance(given, SeriesSource) else list(given)

@@ -33,7 +33,7 @@ from model.aeroelastic.structure import LinearLoads, MeanState
 from model.environment.wind import COMPONENT_RATIOS, MeanWind
 from model.interpolation import interpolate
 
-FINE = 5  # azimuths per one of the kinematics, for the tower influence and the turbulence
+FINE = 10  # azimuths per one of the kinematics, for the tower influence and the turbulence
 _STEP = 1e-3  # m/s, for the derivatives of the flow, which is almost linear in the wind
 _MINIMUM_ANGLE = 0.002  # rad, smallest standard deviation of the inflow angle for slopes
 _NODES, _WEIGHTS = np.polynomial.hermite_e.hermegauss(5)

@@ -113,10 +113,11 @@ class TurbulentLoads:
                         edges
                     )
                     weights[:, side, k] = np.tensordot(density.T, variance, 1)
-        table = self.table if rows is None else rows @ self.table
+        table = self.table if rows is None else rows.astype(np.float32) @ self.table
         real, imag = table.reshape(2, weights[0, 0].size, -1)
         above, below = weights.reshape(len(omega), 2, -1).swapaxes(0, 1)
-        out = (above + below) @ real + 1j * ((above - below) @ imag)
+        out = np.empty((len(omega), real.shape[1]), dtype=complex)
+        out.real, out.imag = _single(above + below) @ real, _single(above - below) @ imag
         return out.reshape(len(omega), *table.shape[-2:])
 
     def _densities(self, offset: NDArray) -> NDArray:
@@ -204,6 +205,12 @@ def _principal(weights: NDArray) -> tuple[NDArray, NDArray]:
     return size[:, None] * vectors, (vectors.T * inverse) @ weights
 
 
+def _single(values: NDArray) -> NDArray:
+    """Return values in single precision, without tiny ones, whose products would be slow."""
+    size = np.abs(values)
+    return np.where(size > 1e-14 * size.max(), values, 0.0).astype(np.float32, order="C")
+
+
 def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[NDArray, NDArray]:
     """Return coherence rates (r,) [1/m] and W C Wᴴ for weights W (k, n, d, 3).
 
@@ -215,12 +222,12 @@ def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[N
     rates = np.geomspace(lowest, max(_INCOHERENT / min(grid.spacing), 2 * lowest), _RATES)
     unique, index = np.unique(distance, return_inverse=True)
     decay = np.exp(-np.outer(rates * (wind.averaging == "rotor"), unique))
-    coherence = decay[:, index.reshape(distance.shape)].copy()
-    table = np.zeros((2, len(weights), 3, _RATES, *[weights.shape[2]] * 2))
+    coherence = _single(decay).take(index.reshape(distance.shape), axis=1)
+    table = np.zeros((2, len(weights), 3, _RATES, *[weights.shape[2]] * 2), dtype=np.float32)
     for k, harmonic in enumerate(weights[:, used].transpose(0, 3, 2, 1)):
         d = np.flatnonzero(harmonic.any(axis=(0, 2))).max(initial=0) + 1  # the tower has order 0
         for real, imag, own in zip(*table[:, k, ..., :d, :d], harmonic[:, :d], strict=True):
-            a, b = own.real.copy(), own.imag.copy()
+            a, b = _single(own.real), _single(own.imag)
             smoothed = a @ coherence
             real += smoothed @ a.T
             if b.any():

@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import numpy as np
-from numba import njit
+
+from model.compiled import kernel, unmanaged
 
 _SINGULAR = 1e-9  # pivot over the diagonal element, below which it is rounding
 _LANES = 128  # equations that are solved side by side, in the processor's cache
-
-_compiled = njit(cache=True, error_model="numpy")
-# Without reference counts
-_kernel = njit(cache=True, error_model="numpy", _nrt=False)  # type: ignore[call-overload]
 
 
 def solve_elementwise(equations: np.ndarray) -> np.ndarray:
@@ -33,7 +30,8 @@ def solve_elementwise(equations: np.ndarray) -> np.ndarray:
     solution = np.empty((p, columns - p, *items), dtype=equations.dtype)
     if not solution.size:
         return solution
-    _eliminate(_as_pairs(equations), _as_pairs(solution))
+    work = np.ones((p, columns, 2, _LANES), dtype=equations.real.dtype)
+    _eliminate(_as_pairs(equations), _as_pairs(solution), work, np.empty_like(work[0, 0]))
     first = equations[0]
     residual = multiply_elementwise(first[None, :p], solution)[0] - first[p:]
     allowed = np.sqrt(np.finfo(equations.dtype).eps) * _largest(first[p:])
@@ -54,12 +52,12 @@ def _largest(numbers: np.ndarray) -> float:
     return np.abs(np.ascontiguousarray(numbers).view(numbers.real.dtype)).max()
 
 
-@_compiled
-def _eliminate(equations: np.ndarray, out: np.ndarray) -> None:
+@unmanaged
+def _eliminate(
+    equations: np.ndarray, out: np.ndarray, work: np.ndarray, factor: np.ndarray
+) -> None:
     """Solve equations that are given `_as_pairs`; the work array separates the two parts."""
     p, columns, count = equations.shape
-    work = np.ones((p, columns, 2, _LANES), dtype=equations.dtype)
-    factor = np.empty((2, _LANES), dtype=equations.dtype)
     for start in range(0, count, 2 * _LANES):
         lanes = min((count - start) // 2, _LANES)
         for i in range(p):
@@ -81,7 +79,7 @@ def _eliminate(equations: np.ndarray, out: np.ndarray) -> None:
                     pairs[2 * c], pairs[2 * c + 1] = work[i, j, 0, c], work[i, j, 1, c]
 
 
-@_kernel
+@kernel
 def _divide_row(work: np.ndarray, k: int, factor: np.ndarray) -> None:
     """Divide row k by its diagonal element, to the right of it."""
     for c in range(work.shape[3]):
@@ -95,7 +93,7 @@ def _divide_row(work: np.ndarray, k: int, factor: np.ndarray) -> None:
             real[c], imag[c] = a * x - b * y, a * y + b * x
 
 
-@_kernel
+@kernel
 def _subtract_row(work: np.ndarray, i: int, k: int, first: int) -> None:
     """Subtract row k times the element (i, k) from row i, from a first column on."""
     a, b, nonzero = work[i, k, 0], work[i, k, 1], False
@@ -119,7 +117,7 @@ def multiply_elementwise(left: np.ndarray, right: np.ndarray) -> np.ndarray:
     return out
 
 
-@_compiled
+@unmanaged
 def _multiply(left: np.ndarray, right: np.ndarray, out: np.ndarray) -> None:
     """Add the products of matrices `_as_pairs`; the left ones repeat along the last axis."""
     count = left.shape[2]
@@ -130,7 +128,7 @@ def _multiply(left: np.ndarray, right: np.ndarray, out: np.ndarray) -> None:
                     _add_product(left[i, k], right[k, j, start:], out[i, j, start:])
 
 
-@_kernel
+@kernel
 def _add_product(one: np.ndarray, other: np.ndarray, out: np.ndarray) -> None:
     for c in range(len(one) // 2):
         a, b, x, y = one[2 * c], one[2 * c + 1], other[2 * c], other[2 * c + 1]

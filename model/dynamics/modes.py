@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from functools import partial
+from functools import cached_property, partial
 
 import numpy as np
 from scipy.linalg import eig, eigh
@@ -39,18 +39,25 @@ class Modes:
         [rad/s], [-]
     shape : (q, k) complex array
         The largest component times its `scale` is 1.
-    frequency_infinite : (k,) array
-        Natural frequencies with the infinite-frequency added mass, as a linearisation without
-        radiation memory has them [rad/s].
+    without_memory : callable
+        Returns the `frequency_infinite`, which can take as long as the modes themselves.
     """
 
     names: tuple[str, ...]
     frequency: np.ndarray
     damping_ratio: np.ndarray
     shape: np.ndarray
-    frequency_infinite: np.ndarray
+    without_memory: Callable[[], np.ndarray]
 
     __repr__ = brief_repr
+
+    @cached_property
+    def frequency_infinite(self) -> np.ndarray:
+        """Frequencies (k,) [rad/s] with the infinite-frequency added mass and no radiation memory.
+
+        They are those of a linearisation by OpenFAST without radiation states.
+        """
+        return self.without_memory()
 
 
 def damped_modes(
@@ -119,9 +126,11 @@ def damped_modes(
     start, first = start[kept], first[:, kept]
     track = partial(_tracked_modes, weight=weight, slack=_SLACK * bool(lagged))
     values, shapes = track(lambda w: split(impedance(w), w), start, first)
-    if feedback is not None:
-        start = track(without_memory, values, shapes)[0]
-    return _sorted_modes(dofs, constant, values, shapes, scale, start, constrained, rotor_speed)
+
+    def infinite() -> np.ndarray:
+        return start if feedback is None else track(without_memory, values, shapes)[0]
+
+    return _sorted_modes(dofs, constant, values, shapes, scale, infinite, constrained, rotor_speed)
 
 
 def constant_modes(dofs: Dofs, matrices: Matrices, scale: np.ndarray) -> Modes:
@@ -129,7 +138,7 @@ def constant_modes(dofs: Dofs, matrices: Matrices, scale: np.ndarray) -> Modes:
     mass, _, stiffness = matrices
     _require_restoring(dofs, mass, stiffness, *eig(stiffness, mass))
     values, shapes = _one_per_mode(*_complex_modes(*matrices), np.diag(np.diag(mass)))
-    return _sorted_modes(dofs, matrices, values, shapes, scale, values, (), 0.0)
+    return _sorted_modes(dofs, matrices, values, shapes, scale, lambda: values, (), 0.0)
 
 
 def _sorted_modes(
@@ -138,7 +147,7 @@ def _sorted_modes(
     values: np.ndarray,
     shapes: np.ndarray,
     scale: np.ndarray,
-    infinite: np.ndarray,
+    infinite: Callable[[], np.ndarray],
     constrained: Dofs,
     rotor_speed: float,
 ) -> Modes:
@@ -153,7 +162,7 @@ def _sorted_modes(
         frequency=frequency[order],
         damping_ratio=(-values.real / frequency)[order],
         shape=shapes,
-        frequency_infinite=_frequency(infinite)[order],
+        without_memory=lambda: _frequency(infinite())[order],
     )
 
 

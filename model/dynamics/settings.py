@@ -37,9 +37,13 @@ class Settings:
         Relative change of the linearised coefficients at which the iteration has converged.
     max_iterations : int
         An iteration that has not converged after this number of steps has failed.
-    realisations : int
-        Number of ten-minute wind records in which the closed-loop rotor is simulated. Near rated
-        wind speed there are four times as many.
+    sampling_tolerance : float
+        Relative standard error of σ of thrust and rotor speed. It determines the number of
+        ten-minute wind records, 256 to 2048, in which the closed-loop rotor is simulated.
+    realisations : int, optional
+        A fixed number of these records.
+    standard_errors : bool
+        Whether the sampling errors of all statistics are estimated. They are otherwise NaN.
     seed : int
         Seed of the random phases of these records.
     wind_grid : int
@@ -50,6 +54,9 @@ class Settings:
     del_method : str
         Damage-equivalent loads (DELs) by "rainflow" counting of a synthesised record, or by the
         faster formula of "dirlik", which takes the periodic loads of the rotor as Gaussian.
+    all_locked_rotors : bool
+        The extremes of a parked rotor in turbulence cover several locked positions. This gives them
+        also to load cases with a safety factor of 0, which count for fatigue only.
     line_frequencies : str
         Dynamic mooring lines are solved at "all" frequencies of the grid. With "auto", they are
         interpolated from fewer, unless the estimated error of a tension is too large.
@@ -70,11 +77,14 @@ class Settings:
     frequencies: tuple[float, ...] = ()
     tolerance: float = 1e-4
     max_iterations: int = 100
-    realisations: int = 256
+    sampling_tolerance: float = 0.005
+    realisations: int | None = None
+    standard_errors: bool = False
     seed: int = 0
     wind_grid: int = 17
     duration: float = 3600.0
     del_method: str = "rainflow"
+    all_locked_rotors: bool = False
     line_frequencies: str = "auto"
 
     def __post_init__(self) -> None:
@@ -102,9 +112,17 @@ class Settings:
                 yield f"{name} is {value!r}, expected {' or '.join(known)}"
         for name, minimum in MINIMUM_COUNTS.items():
             value = getattr(self, name)
+            if name == "realisations" and value is None:
+                continue
             if not isinstance(value, Integral) or value < minimum:
                 yield f"{name} is {value!r}, expected a whole number of {minimum} or more"
-        for name in ("frequency_low", "frequency_high", "tolerance", "duration"):
+        for name in (
+            "frequency_low",
+            "frequency_high",
+            "tolerance",
+            "sampling_tolerance",
+            "duration",
+        ):
             value = getattr(self, name)
             if not (_is_positive(value) or (value is None and name.startswith("frequency"))):
                 yield f"{name} is {value!r}, expected a finite number above 0"

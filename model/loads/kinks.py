@@ -25,7 +25,7 @@ def kink_range_factor(
     *,
     rate: float,
     shape: tuple[float, float],
-    exponent: float,
+    exponent: int,
 ) -> float:
     """Return the rainflow DEL of a tension over that of a linear one with the same variance.
 

@@ -6,8 +6,8 @@ import math
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numba import njit
 
+from model.compiled import compiled
 from model.loads.extremes import peak_factor
 from model.loads.fatigue import ORDERS
 
@@ -90,7 +90,9 @@ def added_extremes(
     crest = np.stack([values.max(axis=-1), -values.min(axis=-1)], axis=-1)
     rice = np.stack(
         [
-            _expected_maximum(sign * values, std[:, side].copy(), cycles, revolutions)
+            _expected_maximum(
+                sign * values, crest[:, side].copy(), std[:, side].copy(), cycles, revolutions
+            )
             for side, sign in enumerate((1.0, -1.0))
         ],
         axis=-1,
@@ -99,7 +101,7 @@ def added_extremes(
     return (crest + np.expm1(-revolutions) * below_bound).reshape(deviations.shape)
 
 
-@njit(cache=True)
+@compiled
 def refine_peaks(records: np.ndarray) -> None:
     """Move the turning points of periodic records (c, t) to the vertices of their parabolas."""
     for record in records:
@@ -112,19 +114,19 @@ def refine_peaks(records: np.ndarray) -> None:
             before, here = here, after
 
 
-@njit(cache=True)
+@compiled
 def _expected_maximum(
-    values: np.ndarray, std: np.ndarray, cycles: np.ndarray, revolutions: float
+    values: np.ndarray, crest: np.ndarray, std: np.ndarray, cycles: np.ndarray, revolutions: float
 ) -> np.ndarray:
     """Return the expected maxima (c,) of periodic values (c, t) plus Gaussian loads.
 
-    A level z σ above the crest has G(z) exp(-z²/2) upcrossings, of which one is expected at
-    z² = 2 ln G(z).
+    The crests (c,) are the maxima of the values. A level z σ above the crest has G(z) exp(-z²/2)
+    upcrossings, of which one is expected at z² = 2 ln G(z).
     """
     count = values.shape[1]
     out, depth, weight = np.empty(len(values)), np.empty(count), np.empty(count)
     for c, value in enumerate(values):
-        out[c] = value.max()
+        out[c] = crest[c]
         if not std[c] > 1e-12 * out[c]:
             continue
         near = 0

@@ -98,7 +98,8 @@ class Statistics:
         Due to slow drift, thrust and mooring stiffness, of the random part. The kurtosis is the
         excess over 3.
     standard_error : (..., c, 5) array
-        Sampling error of the `ESTIMATES` due to the closed-loop simulation; 0 without one.
+        Sampling error of the `ESTIMATES` due to the closed-loop simulation; 0 without one, and
+        NaN unless `Settings.standard_errors` asks for it.
     range_factor : (..., c) array
         The rainflow DEL over Dirlik's for `moments` and `nonlinearity`; `equivalent` contains it.
     periodic_moments, periodic_extremes : (..., c, 4) and (..., c, 2) arrays
@@ -340,7 +341,7 @@ def _with_kinks(
                 omega,
                 rate=linear.rate[k],
                 shape=(linear.skewness[k], linear.kurtosis[k]),
-                exponent=float(linear.exponent[k[-1]]),
+                exponent=int(linear.exponent[k[-1]]),
             )
     return replace(
         linear,
@@ -442,7 +443,8 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
     These are scaled from the reference sea as the linear statistics are. The thrust keeps its
     spectral DEL, and the part of its variance that is too fast for the time step of the simulation.
     """
-    errors = [rotor.standard_error.get(name, np.zeros(len(ESTIMATES))) for name in linear.names]
+    unknown = np.full(len(ESTIMATES), np.nan)
+    errors = [rotor.standard_error.get(name, unknown) for name in linear.names]
     linear = replace(linear, standard_error=linear.standard_error + errors)
     signals = linear.select(ROTOR_CHANNELS)
     moments = stress_moments(rotor.linear_spectra, rotor.omega)

@@ -19,10 +19,10 @@ import math
 from functools import cache
 
 import numpy as np
-from numba import njit
 from numpy.typing import ArrayLike
 
 from model import fourier
+from model.compiled import compiled, reordered
 from model.frequencies import integration_weights
 from model.loads.fatigue import (
     STEEL_EXPONENT,
@@ -184,7 +184,7 @@ def _lines(samples: int, exponent: int) -> tuple[np.ndarray, np.ndarray]:
     return np.r_[0, phasors].astype(np.complex64), unfilter.astype(np.float32)
 
 
-@njit(cache=True)
+@compiled
 def _line_amplitudes(variance: np.ndarray, edges: np.ndarray, top: int) -> np.ndarray:
     """Return the amplitudes (r, top + 1) of lines with the variance of bands.
 
@@ -201,12 +201,13 @@ def _line_amplitudes(variance: np.ndarray, edges: np.ndarray, top: int) -> np.nd
                 lines[line] += density * (end - low)
                 low, line = end, line + 1
             faster += density * (high - low)
-        lines[top // 2 + 1 :] += faster / (top - top // 2)
-        out[r] = np.sqrt(2 * np.maximum(lines, 0.0))
+        for line in range(top + 1):  # an assignment of slices would take seconds to compile
+            shared = faster / (top - top // 2) if line > top // 2 else 0.0
+            out[r, line] = math.sqrt(2 * max(lines[line] + shared, 0.0))
     return out
 
 
-@njit(cache=True, fastmath=True)
+@reordered
 def _even_power_means(records: np.ndarray, highest: int) -> np.ndarray:
     """Return the means (highest / 2 + 1, r) of the powers 0, 2, ... of records (r, t)."""
     means, power = np.ones((highest // 2 + 1, len(records))), np.empty(records.shape[1])

@@ -48,7 +48,7 @@ class MeanRestoring:
         Tension at the fairleads, then at the anchors, and its derivative.
     kinked : (b, 2 l, z) array, optional
         Tensions at the `LEVELS` of their linear part, where friction reduces them to zero at times.
-        All others are zero.
+        All others are zero. Only the result of the iteration has them.
     """
 
     mean: np.ndarray
@@ -160,7 +160,7 @@ class QuasiStaticMooring(Force):
         near_zero = (self.system.seabed_friction > 0) & (anchor_mean < 6 * std)
         lines = np.flatnonzero(near_zero.any(axis=0))
         if not len(lines):
-            return restoring
+            return replace(restoring, kinked=np.zeros((*restoring.tension.shape, len(LEVELS))))
         std = np.where(std > 0, std, np.inf)
         directions = (spread / std[..., None])[:, lines].swapaxes(0, 1)
         offsets = restoring.mean + np.multiply.outer(LEVELS, directions)

@@ -10,7 +10,6 @@ R. Pintelon and J. Schoukens, System Identification: A Frequency Domain Approach
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -20,7 +19,7 @@ from numpy.typing import NDArray
 from model import fourier
 from model.dynamics.excitation import Excitation
 from model.rotor.cycles import record_damage, transition_damage
-from model.rotor.records import Records, random_records
+from model.rotor.records import Records, random_records, replicate_weights
 from model.rotor.response import ROTOR_SIGNALS, THRUST, NacelleMotion, RotorResponse
 from model.rotor.simulation import ControlledRotor, RotorStep
 from model.rotor.tangent import TangentRotor, tangent_rotor
@@ -60,7 +59,7 @@ class RotorInWind:
     thrust_factor: float = 1.0
     refinement: int = 1
 
-    def records(self, spectra: Excitation, realisations: int, seed: int) -> list[Records]:
+    def records(self, spectra: Excitation, realisations: int, seed: int) -> Records:
         """Return groups of random records at the time step of this rotor."""
         return random_records(spectra, realisations, seed, self.rotor.time_scale, self.refinement)
 
@@ -105,7 +104,7 @@ def _signals(rotor: ControlledRotor, outputs: NDArray) -> NDArray:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Sample:
-    """What the estimates need from the simulation of one group of c records.
+    """What the estimates need from the simulation of c records in g groups.
 
     Attributes
     ----------
@@ -114,13 +113,13 @@ class Sample:
     varying : (t, k, c) array
         The `ROTOR_SIGNALS` about their means, in single precision.
     thrust : (f, c) complex array
-        Fourier amplitudes about the mean of the group [N].
-    products : (f, k + 5, k + 5) complex array
+        Fourier amplitudes about the mean [N].
+    products : (g, f, k + 5, k + 5) complex array
         Mean products of the Fourier amplitudes of `ROTOR_SIGNALS`, nacelle velocity, pitch rate,
         relative wind, instrument and wind.
-    to_feedback : (f, k, 2) complex array
+    to_feedback : (g, f, k, 2) complex array
         Mean response to the nacelle velocity and pitch rate that the controller feeds back.
-    mean : (k,) array
+    means : (g, k) array
     minima, maxima : (k, c) array
     """
 
@@ -130,7 +129,7 @@ class Sample:
     thrust: NDArray
     products: NDArray
     to_feedback: NDArray
-    mean: NDArray
+    means: NDArray
     minima: NDArray
     maxima: NDArray
 
@@ -140,30 +139,45 @@ class Sample:
         above_minimum = self.varying - self.varying.min(axis=0)  # exactly 0 at a lower limit
         return np.minimum(self.minima + above_minimum, self.maxima)
 
-    def damage(self, exponent: float) -> NDArray:
+    def damage(self, exponent: int) -> NDArray:
         """Return the sums (k, c) of rangeᵐ over the rainflow cycles of each record."""
-        return np.array([record_damage(s.T.copy(), exponent) for s in self.varying.swapaxes(0, 1)])
+        signals = self.varying.transpose(1, 2, 0)
+        return np.array([record_damage(s.astype(float, order="C"), exponent) for s in signals])
+
+    @property
+    def equal_weights(self) -> NDArray:
+        """The probabilities (g,) of the groups."""
+        return np.full(self.records.groups, 1 / self.records.groups)
 
     @cached_property
-    def variance(self) -> NDArray:
-        """Variances (k,) of the signals, by Parseval's theorem."""
-        power = np.einsum("fkk->fk", self.products).real[:, :_SIGNALS]
+    def mean_squares(self) -> NDArray:
+        """Of the signals (g, k) about the mean of all groups, by Parseval's theorem."""
+        power = np.einsum("gfkk->fgk", self.products).real[..., :_SIGNALS]
         return power[1:-1].sum(axis=0) / 2 + (power[0] + power[-1]) / 4
 
 
 def simulate_sample(
-    wind: RotorInWind, records: Records, motion: NDArray, instrument: NDArray
+    wind: RotorInWind,
+    records: Records,
+    motion: NDArray,
+    instrument: NDArray,
+    to_feedback: NDArray | None = None,
 ) -> Sample:
-    """Simulate the rotor in a group of records.
+    """Simulate the rotor in records.
 
     The instrument (f, c) is the relative wind as far as waves and wind drive it linearly. It is
     uncorrelated with the residual thrust, which the floater feeds back into the relative wind.
+    `Sample.to_feedback` takes a further simulation, unless that of a similar motion is given.
     """
-    inputs, weights = wind.inputs(records, motion), records.probability
+    inputs = wind.inputs(records, motion)
     signals = wind.signals(inputs, records.step)
-    to_feedback = _feedback_response(wind, records, inputs, signals)
-    minima, maxima, mean = signals.min(axis=0), signals.max(axis=0), signals.mean(axis=0) @ weights
-    varying = np.subtract(signals, mean[:, None], out=np.empty(signals.shape, np.float32))
+    if to_feedback is None:
+        to_feedback = _feedback_response(wind, records, inputs, signals)
+    weights = records.within_group
+    means = records.by_group(signals.mean(axis=0) * weights).sum(axis=-1)
+    minima, maxima = signals.min(axis=0), signals.max(axis=0)
+    varying = np.empty(signals.shape, np.float32)
+    np.subtract(signals, means.mean(axis=0)[:, None], out=varying)
     varying[:, maxima.max(axis=1) == minima.min(axis=1)] = 0.0
     lines = np.empty((len(motion), _WIND + 1, len(weights)), dtype=np.complex64)
     lines[:, :_SIGNALS], lines[:, _VELOCITY:_RELATIVE] = fourier.amplitudes(varying), motion[:, :2]
@@ -171,14 +185,15 @@ def simulate_sample(
     lines[:, _INSTRUMENT], lines[:, _WIND] = instrument, records.wind
     thrust = lines[:, THRUST].copy()
     lines *= np.sqrt(weights, dtype=np.float32)
+    grouped = records.by_group(lines)
     return Sample(
         records=records,
         motion=motion,
         varying=varying,
         thrust=thrust,
-        products=(lines @ lines.conj().swapaxes(1, 2)).astype(complex),
+        products=grouped @ grouped.conj().swapaxes(-2, -1),
         to_feedback=to_feedback,
-        mean=mean,
+        means=means,
         minima=minima,
         maxima=maxima,
     )
@@ -199,26 +214,30 @@ def _feedback_response(
     """
     k = np.arange(len(records.omega))
     probe = _PROBE * np.exp(1j * np.pi * (np.sqrt(5) - 1) / 2 * k**2)
-    out, weights = np.zeros((len(k), _SIGNALS, 2), dtype=complex), records.probability[::_PROBED]
+    probed = records.by_group(np.arange(inputs.shape[-1]))[:, ::_PROBED]
+    weights = records.probability[probed]
+    weights /= weights.sum(axis=1, keepdims=True)
+    out = np.zeros((records.groups, len(k), _SIGNALS, 2), dtype=complex)
     for kind in {int(part.rotational) for part in wind.rotor.controller.feedback}:
-        changed = inputs[..., ::_PROBED].copy()
+        changed = inputs.take(probed.ravel(), axis=-1)
         rows = slice(2, 3) if kind else slice(2)  # the relative wind does not change
         changed[:, rows] += fourier.series(probe * (k > 0), records.count)[:, None, None]
-        change = (wind.signals(changed, records.step) - signals[..., ::_PROBED]) @ weights
-        out[1:, :, kind] = (fourier.amplitudes(change / weights.sum()) / probe[:, None])[1:]
+        change = wind.signals(changed, records.step) - signals.take(probed.ravel(), axis=-1)
+        mean_change = np.einsum("gtkc,gc->gtk", records.by_group(change), weights)
+        out[:, 1:, :, kind] = (fourier.amplitudes(mean_change, axis=1) / probe[:, None])[:, 1:]
     return out
 
 
 def identify(
-    samples: Sequence[Sample], nacelle: NacelleMotion = _NO_NACELLE, weights: NDArray | None = None
+    sample: Sample, nacelle: NacelleMotion = _NO_NACELLE, weights: NDArray | None = None
 ) -> RotorResponse:
-    """Return the best linear approximation in samples, by default of equal probabilities (g,)."""
-    weights = np.full(len(samples), 1 / len(samples)) if weights is None else weights
-    products = np.tensordot(weights, [s.products for s in samples], 1)
-    feedback = np.tensordot(weights, [s.to_feedback for s in samples], 1)
+    """Return the best linear approximation, by default with equal weights (g,) of the groups."""
+    weights = sample.equal_weights if weights is None else weights
+    products = np.tensordot(weights.astype(np.float32), sample.products, 1).astype(complex)
+    feedback = np.tensordot(weights, sample.to_feedback, 1)
     power = products[:, _INSTRUMENT, _INSTRUMENT].real
     driven = power > _CALM**2 * power.max()
-    omega, products = samples[0].records.omega[driven], products[driven]
+    omega, products = sample.records.omega[driven], products[driven]
     feedback = _smoothed(omega, feedback[driven])
     residual = np.tile(np.eye(_SIGNALS, _WIND + 1, dtype=complex), (len(omega), 1, 1))
     residual[..., _VELOCITY:_RELATIVE] = -feedback
@@ -237,7 +256,7 @@ def identify(
         to_wind=np.concatenate([to_wind, beyond]).T,
         to_feedback=np.moveaxis(np.concatenate([feedback, 0 * feedback[:1]]), 0, -1),
         nacelle=nacelle,
-        nyquist=float(samples[0].records.omega[-1]),
+        nyquist=float(sample.records.omega[-1]),
     )
 
 
@@ -304,22 +323,26 @@ class RotorStatistics:
         return expected[..., 0, :], expected[..., 1, :]
 
 
-def rotor_statistics(samples: Sequence[Sample], weights: NDArray | None = None) -> RotorStatistics:
-    """Return the statistics of samples, which have equal probabilities (g,) by default."""
-    weights = np.full(len(samples), 1 / len(samples)) if weights is None else weights
-    means = np.array([s.mean for s in samples])
-    mean = weights @ means
-    minima, maxima = np.hstack([s.minima for s in samples]), np.hstack([s.maxima for s in samples])
-    variance = weights @ ([s.variance for s in samples] + (means - mean) ** 2)
-    lowest, highest = minima.min(axis=1), maxima.max(axis=1)
+def rotor_statistics(sample: Sample, weights: NDArray | None = None) -> RotorStatistics:
+    """Return the statistics of a sample, by default with equal weights (g,) of its groups."""
+    weights, records = sample.equal_weights if weights is None else weights, sample.records
+    mean = weights @ sample.means
+    variance = weights @ sample.mean_squares - (mean - sample.means.mean(axis=0)) ** 2
+    lowest, highest = sample.minima.min(axis=1), sample.maxima.max(axis=1)
     return RotorStatistics(
         mean=np.clip(mean, lowest, highest),
-        std=np.sqrt(variance) * (highest > lowest),
-        minima=minima,
-        maxima=maxima,
-        probability=(weights[:, None] * [s.records.probability for s in samples]).ravel(),
-        length=samples[0].records.count * samples[0].records.step,
+        std=np.sqrt(np.maximum(variance, 0.0)) * (highest > lowest),
+        minima=sample.minima,
+        maxima=sample.maxima,
+        probability=(weights[:, None] * records.by_group(records.within_group)).ravel(),
+        length=records.count * records.step,
     )
+
+
+def relative_std_error(sample: Sample) -> NDArray:
+    """Return the standard errors (k,) of the standard deviations, relative to these."""
+    std = [rotor_statistics(sample, w).std for w in replicate_weights(sample.records.groups)]
+    return np.std(std, axis=0) / np.maximum(np.mean(std, axis=0), 1e-300)
 
 
 def linear_rotor(wind: RotorInWind, omega: NDArray) -> tuple[NDArray, RotorResponse]:

@@ -12,13 +12,14 @@ I. Rychlik, Note on cycle counts in irregular loads, Fatigue Fract. Eng. Mater. 
 from __future__ import annotations
 
 import numpy as np
-from numba import njit
 from numpy.typing import NDArray
+
+from model.compiled import compiled, kernel
 
 _LEVELS = 64  # at which upcrossings between records are counted
 
 
-@njit(cache=True)
+@compiled
 def record_damage(records: NDArray, exponent: float) -> NDArray:
     """Return the sums (c,) of rangeᵐ over the rainflow cycles of periodic records (c, t)."""
     out, stack = np.zeros(len(records)), np.empty(records.shape[1] + 2)
@@ -33,13 +34,15 @@ def record_damage(records: NDArray, exponent: float) -> NDArray:
     return out
 
 
-@njit(cache=True)
+@kernel
 def _turning_points(record: NDArray, points: NDArray) -> int:
     """Write the peaks and troughs of a periodic record into `points`, and return their number.
 
     They begin and end with the highest peak, because all cycles close between two of these.
     """
-    start = record.argmax()
+    start = 0
+    for t in range(len(record)):  # Numba's argmax takes half a second to compile
+        start = t if record[t] > record[start] else start
     before, count, rising = record[start], 0, True
     for part in (record[start + 1 :], record[: start + 1]):
         for value in part:  # without branches, which the processor cannot predict here

@@ -54,6 +54,8 @@ class Records:
         Those of the rotor-effective wind speed about its mean [m/s].
     weights : (c,) array, optional
         Probabilities of the records, by default equal.
+    groups : int
+        Number g of independent groups, which follow one another and have equal probabilities.
     """
 
     step: float
@@ -61,6 +63,7 @@ class Records:
     waves: NDArray
     wind: NDArray
     weights: NDArray | None = None
+    groups: int = 1
 
     @property
     def omega(self) -> NDArray:
@@ -73,10 +76,19 @@ class Records:
         size = self.wind.shape[1]
         return np.full(size, 1 / size) if self.weights is None else self.weights
 
+    @property
+    def within_group(self) -> NDArray:
+        """Probabilities (c,) of the records within their groups."""
+        return self.groups * self.probability
+
+    def by_group(self, values: NDArray) -> NDArray:
+        """Return values (..., c) of the records as (g, ..., c / g)."""
+        return np.moveaxis(values.reshape(*values.shape[:-1], self.groups, -1), -2, 0)
+
 
 def random_records(
     spectra: Excitation, realisations: int, seed: int, time_scale: float = 1.0, refinement: int = 1
-) -> list[Records]:
+) -> Records:
     """Return `GROUPS` independent groups of records with the spectra of one load case.
 
     The number of realisations is rounded up to equal groups of pairs. Turbulence that is slower
@@ -87,21 +99,28 @@ def random_records(
     waves = fourier.spectral_amplitudes(lines, spectra.omega, spectra.wave_spectrum.T).T
     wind = _wind_amplitudes(lines, spectra.omega, spectra.wind_spectrum)
     waves, wind = waves[..., None].astype(np.float32), wind[:, None].astype(np.float32)
-    groups, pairs = [], math.ceil(realisations / GROUPS / 2)
-    for group in range(GROUPS):
-        of_wind, of_waves, weights = _phasors(len(lines), pairs, seed, group)
-        # A shift over the harmonics gives each heading other phases.
-        shifted = (np.arange(len(lines)) + 23 * np.arange(len(waves))[:, None]) % len(lines)
-        groups.append(
-            Records(
-                step=step,
-                count=count,
-                waves=waves * of_waves[shifted],
-                wind=wind * of_wind,
-                weights=weights,
-            )
-        )
-    return groups
+    pairs = math.ceil(realisations / GROUPS / 2)
+    groups = (_phasors(len(lines), pairs, seed, group) for group in range(GROUPS))
+    of_wind, of_waves, weights = map(np.hstack, zip(*groups, strict=True))
+    # A shift over the harmonics gives each heading other phases.
+    shifted = (np.arange(len(lines)) + 23 * np.arange(len(waves))[:, None]) % len(lines)
+    return Records(
+        step=step,
+        count=count,
+        waves=waves * of_waves[shifted],
+        wind=wind * of_wind,
+        weights=weights / GROUPS,
+        groups=GROUPS,
+    )
+
+
+def replicate_weights(groups: int) -> NDArray:
+    """Return g sets of probabilities (g, g) of the groups, each of which favours one group.
+
+    The standard deviation of any smooth statistic over these replicates is its standard error
+    (random group method; K. M. Wolter, Introduction to Variance Estimation, 2007, chapter 2).
+    """
+    return 1 / groups + (np.eye(groups) - 1 / groups) / np.sqrt(groups - 1)
 
 
 def _wind_amplitudes(lines: NDArray, omega: NDArray, spectrum: NDArray) -> NDArray:
@@ -110,7 +129,7 @@ def _wind_amplitudes(lines: NDArray, omega: NDArray, spectrum: NDArray) -> NDArr
     return np.sqrt(np.where(lines > 0, 2, 4) * variance)
 
 
-@lru_cache(maxsize=2 * GROUPS)  # every simulation of an analysis has the same phases
+@lru_cache(maxsize=4 * GROUPS)  # every simulation of an analysis has the same phases
 def _phasors(lines: int, pairs: int, seed: int, group: int) -> tuple[NDArray, NDArray, NDArray]:
     """Return the phasors (f, c) of wind and waves, and the weights (c,), of c = 2 pairs records."""
     rng = np.random.default_rng([seed, group])

@@ -365,8 +365,20 @@ class RotorStep:
         """
         if state.shape != (self.size, inputs.shape[2]) or inputs.shape[1] != 3:
             raise ValueError(f"states {state.shape} do not match inputs {inputs.shape}")
+        return self._integrate(self.drivetrain, self.wake, state, inputs)
+
+    def _integrate(
+        self,
+        drivetrain: time_step.Drivetrain,
+        wake: time_step.Wake,
+        state: NDArray,
+        inputs: NDArray,
+    ) -> tuple[NDArray, NDArray]:
         state, inputs = np.array(state, float, order="C"), np.require(inputs, float, ["C", "W"])
-        out = time_step.integrate(self.law, self.drivetrain, self.wake, self.step, state, inputs)
+        steps, _, count = inputs.shape
+        out = np.empty((steps, len(OUTPUTS), count))
+        work = np.empty((time_step.WORK_ROWS + self.size, count))
+        time_step.integrate(self.law, drivetrain, wake, self.step, state, inputs, out, work)
         return state, out
 
     def __call__(self, state: NDArray, *inputs: NDArray) -> tuple[NDArray, NDArray]:
@@ -381,9 +393,11 @@ class RotorStep:
 
         Returns the next states (s, c) and the estimated wind speed (c).
         """
-        state, stacked = state.copy(), np.array(inputs, dtype=float)
-        state[time_step.SPEED] = speed
-        return state, time_step.control(self.law, self.drivetrain, self.step, state, stacked)
+        state = state.copy()
+        state[time_step.SPEED], state[time_step.ACCELERATION] = speed, 0.0
+        held, no_wake = self.drivetrain._replace(inertia=np.inf), self.wake._replace(row=0)
+        state, outputs = self._integrate(held, no_wake, state, np.array([inputs]))
+        return state, outputs[0, OUTPUTS.index("wind_estimate")]
 
 
 def simulate(

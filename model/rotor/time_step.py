@@ -22,10 +22,10 @@ from __future__ import annotations
 from typing import NamedTuple
 
 import numpy as np
-from numba import njit
 from numpy.typing import NDArray
 
 from model.aero.dynamic_inflow import FEEDTHROUGH
+from model.compiled import compiled, inlined, kernel, unmanaged
 from model.rotor.controller import ESTIMATORS, TORQUE_MODES
 
 # Rows of the states. The states of the filters and of the wake follow.
@@ -43,12 +43,7 @@ WAKE_RATIO = 0.39 - 0.26 * 0.7**2  # of Øye's time constants, at 70 % of the ra
 _WAKE_ITERATIONS = 3  # of the equivalent wind speed
 _MAX_INTENSITY = 1 / 3  # within the disk; the expansion fails where the flow reverses within 3 σ
 _NARROWEST = 1e-12  # width of the ramp that represents a jump in a curve
-_WORK_ROWS = 16  # of intermediate signals; a filter needs as many more as it has states
-
-_compiled = njit(cache=True, error_model="numpy")
-_kernel = njit(  # type: ignore[call-overload]
-    cache=True, error_model="numpy", _nrt=False, no_cpython_wrapper=True
-)
+WORK_ROWS = 16  # of intermediate signals; a filter needs as many more as it has states
 
 
 class Table(NamedTuple):
@@ -175,13 +170,13 @@ class Controller(NamedTuple):
     estimator: Estimator
 
 
-@_kernel
+@kernel
 def _clip(value: float, lowest: float, highest: float) -> float:
     value = lowest if value < lowest else value
     return highest if value > highest else value
 
 
-@_kernel
+@kernel
 def _interpolate(curve: NDArray, x: NDArray, out: NDArray) -> None:
     """Evaluate ``np.interp(x, *curve)`` as a sum of the ramps within the range of x."""
     lowest, highest, first = x[0], x[0], 0
@@ -202,13 +197,13 @@ def _interpolate(curve: NDArray, x: NDArray, out: NDArray) -> None:
                 out[c] += slope * _clip(x[c] - start, 0.0, width)
 
 
-@_kernel
+@kernel
 def _ramp(curve: NDArray, k: int) -> tuple[float, float]:
     width = max(curve[0, k + 1] - curve[0, k], _NARROWEST)
     return width, (curve[1, k + 1] - curve[1, k]) / width
 
 
-@_kernel
+@kernel
 def _look_up(
     table: Table, radius: float, speed: NDArray, wind: NDArray, pitch: NDArray, work: NDArray
 ) -> None:
@@ -230,7 +225,7 @@ def _look_up(
             work[v, c] = low + (x[c] - i) * (high - low)
 
 
-@_compiled
+@compiled
 def look_up(table: Table, radius: float, speed: NDArray, wind: NDArray, pitch: NDArray) -> NDArray:
     """Interpolate the quantities (v, c) bilinearly. They are constant outside the grid."""
     work = np.empty((table.values.shape[2] + 2, len(wind)))
@@ -238,7 +233,7 @@ def look_up(table: Table, radius: float, speed: NDArray, wind: NDArray, pitch: N
     return work[:-2]
 
 
-@_kernel
+@kernel
 def _filter(
     source: DiscreteFilter, state: NDArray, value: NDArray, out: NDArray, work: NDArray
 ) -> None:
@@ -259,7 +254,7 @@ def _filter(
             target[c] = new[c]
 
 
-@_kernel
+@kernel
 def _advance_wake(
     wake: Wake, step: float, state: NDArray, wind: NDArray, out: NDArray, work: NDArray
 ) -> None:
@@ -289,15 +284,15 @@ def _advance_wake(
         before[c] = induced
 
 
-@_compiled
+@compiled
 def equivalent_wind(wake: Wake, step: float, state: NDArray, wind: NDArray) -> NDArray:
     """Advance the wake. Return the wind speed that gives the same loads in an equilibrium wake."""
     out = np.empty(len(wind))
-    _advance_wake(wake, step, state, wind, out, np.empty((_WORK_ROWS, len(wind))))
+    _advance_wake(wake, step, state, wind, out, np.empty((WORK_ROWS, len(wind))))
     return out
 
 
-@_kernel
+@inlined
 def _accelerate(
     rotor: Drivetrain, step: float, state: NDArray, wind: NDArray, thrust: NDArray, work: NDArray
 ) -> None:
@@ -315,14 +310,14 @@ def _accelerate(
         state[ACCELERATION, c] = acceleration
 
 
-@_kernel
+@kernel
 def _estimated_sum(rotor: Drivetrain, state: NDArray, out: NDArray) -> None:
     for c in range(len(out)):
         total = state[ESTIMATED_TURBULENCE, c] + state[ESTIMATED_MEAN, c]
         out[c] = _clip(total, rotor.minimum_wind, np.inf)
 
 
-@_kernel
+@inlined
 def _estimate_wind(
     law: Estimator,
     rotor: Drivetrain,
@@ -361,7 +356,7 @@ def _estimate_wind(
     _estimated_sum(rotor, state, out)
 
 
-@_kernel
+@kernel
 def _correct(gains: NDArray, state: NDArray, wind: NDArray, innovation: NDArray) -> None:
     """Correct the states of the Kalman filter, with its gains at an estimated wind speed."""
     for c in range(len(wind)):
@@ -372,7 +367,7 @@ def _correct(gains: NDArray, state: NDArray, wind: NDArray, innovation: NDArray)
             state[ESTIMATED_SPEED + k, c] += gain * innovation[c]
 
 
-@_kernel
+@kernel
 def _limited_pi(
     integral: float, proportional: float, increment: float, lowest: float, highest: float
 ) -> tuple[float, float]:
@@ -381,7 +376,7 @@ def _limited_pi(
     return integral, _clip(proportional - increment / 2 + integral, lowest, highest)
 
 
-@_kernel
+@kernel
 def _reference_speed(
     law: TorqueLaw, state: NDArray, wind: NDArray, out: NDArray, work: NDArray
 ) -> None:
@@ -400,7 +395,7 @@ def _reference_speed(
         out[c] = _clip(shifted, law.minimum_speed, np.inf)
 
 
-@_kernel
+@kernel
 def _optimal_torque(
     law: TorqueLaw, step: float, state: NDArray, speed: NDArray, reference: NDArray, out: NDArray
 ) -> None:
@@ -417,7 +412,7 @@ def _optimal_torque(
         out[c] = high if high >= _HIGH_TORQUE * last else middle
 
 
-@_kernel
+@inlined
 def _control_torque(
     law: TorqueLaw, step: float, state: NDArray, signals: tuple[NDArray, ...], work: NDArray
 ) -> None:
@@ -453,7 +448,7 @@ def _control_torque(
         torque[c], state[POWER, c] = demand[c], demand[c] * state[SPEED, c] * law.efficiency
 
 
-@_kernel
+@inlined
 def _control_pitch(
     law: PitchLaw, step: float, state: NDArray, signals: tuple[NDArray, ...], work: NDArray
 ) -> None:
@@ -474,7 +469,7 @@ def _control_pitch(
         pitch[c] = _clip(demand[c], pitch[c] - law.rate * step, pitch[c] + law.rate * step)
 
 
-@_kernel
+@inlined
 def _smooth_set_points(
     law: PitchLaw, rated_power: float, state: NDArray, fine: NDArray, work: NDArray
 ) -> None:
@@ -486,7 +481,7 @@ def _smooth_set_points(
     _filter(law.smoother, state, shift, state[SHIFT], work[1:])
 
 
-@_kernel
+@inlined
 def _control(
     law: Controller,
     rotor: Drivetrain,
@@ -517,21 +512,8 @@ def _control(
         _smooth_set_points(law.pitch, law.torque.rated_power, state, fine, rest)
 
 
-@_compiled
-def control(
-    law: Controller, rotor: Drivetrain, step: float, state: NDArray, inputs: NDArray
-) -> NDArray:
-    """Advance the controller at the rotor speed in the states. Return the estimated wind speed.
-
-    The inputs (3, c) are wind speed, nacelle velocity and nacelle pitch rate.
-    """
-    work = np.empty((_WORK_ROWS + len(state), state.shape[1]))
-    _control(law, rotor, step, state, inputs, work[0], work[1:])
-    return work[0]
-
-
-@_kernel
-def _integrate(
+@unmanaged
+def integrate(
     law: Controller,
     rotor: Drivetrain,
     wake: Wake,
@@ -541,6 +523,7 @@ def _integrate(
     out: NDArray,
     work: NDArray,
 ) -> None:
+    """Advance the states through the inputs (t, 3, c), and set the outputs (t, 6, c)."""
     relative, rest = work[0], work[2:]
     wind = work[1] if wake.row else relative
     for t in range(len(inputs)):
@@ -553,14 +536,3 @@ def _integrate(
             _advance_wake(wake, step, state, relative, wind, rest)
         _accelerate(rotor, step, state, wind, out[t, 4], rest)
         _control(law, rotor, step, state, inputs[t], out[t, 5], rest)
-
-
-@_compiled
-def integrate(
-    law: Controller, rotor: Drivetrain, wake: Wake, step: float, state: NDArray, inputs: NDArray
-) -> NDArray:
-    """Advance the states through the inputs (t, 3, c), and return the outputs (t, 6, c)."""
-    steps, _, count = inputs.shape
-    out, work = np.empty((steps, 6, count)), np.empty((_WORK_ROWS + len(state), count))
-    _integrate(law, rotor, wake, step, state, inputs, out, work)
-    return out

@@ -6,7 +6,7 @@ best linear approximation and the spectrum of the residual go back into the equa
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
 import numpy as np
@@ -19,18 +19,20 @@ from model.rotor.closed_loop import (
     RotorStatistics,
     Sample,
     identify,
+    relative_std_error,
     residual_thrust,
     rotor_statistics,
     simulate_sample,
 )
 from model.rotor.cumulants import ThrustCumulants, thrust_cumulants
-from model.rotor.records import Records
+from model.rotor.records import Records, replicate_weights
 from model.rotor.response import ROTOR_SIGNALS, THRUST, RotorResponse
 from model.system.response import Response
 
 MAX_PASSES = 12
 RELAXATION = 0.5  # of the residual thrust; without it a spar diverges near rated wind speed
 PASS_TOLERANCE = 0.01  # change of the standard deviations of the nacelle motion in the last pass
+_SAME_DRAG = 0.1  # change of these up to which drag and moorings keep their linearisation
 _NON_GAUSSIAN = 60  # harmonics, to 0.1 Hz; faster ones do not make the responses less Gaussian
 
 
@@ -40,8 +42,9 @@ class ClosedLoopSolution:
 
     Attributes
     ----------
-    samples : tuple of Sample
-        One for each group of records.
+    response : Response
+        Its motions are those due to the waves and the rotor-effective wind speed. Its other
+        attributes belong to an earlier pass.
     residual : float
         Largest relative change of the standard deviations of hub displacement, nacelle pitch and
         thrust in the last pass.
@@ -50,13 +53,13 @@ class ClosedLoopSolution:
     wind: RotorInWind
     response: Response
     rotor: RotorResponse
-    samples: tuple[Sample, ...]
+    sample: Sample
     passes: int
     residual: float
 
     def motion(self) -> NDArray:
-        """Return the Fourier amplitudes (f, q, c) of all motions in the first group of records."""
-        sample, rows = self.samples[0], np.eye(len(self.response.dofs))
+        """Return the Fourier amplitudes (f, q, c) of all motions in the records."""
+        sample, rows = self.sample, np.eye(len(self.response.dofs))
         residual = residual_thrust(sample, self.rotor)
         return _motion(self.response, self.rotor, sample.records, residual, rows)[0]
 
@@ -74,8 +77,11 @@ class RotorSimulation:
         rad/s. These are the reference sea and the rotor-effective wind speed.
     passes, residual
         See `ClosedLoopSolution`.
+    std_error : (k,) array
+        Relative standard errors of the standard deviations of the `ROTOR_SIGNALS`.
     standard_error : mapping of str to (5,) array
         Of mean, standard deviation, DEL, maximum and minimum of each channel in the reference sea.
+        It is empty unless `Settings.standard_errors` asks for them.
     """
 
     wind: RotorInWind
@@ -88,69 +94,82 @@ class RotorSimulation:
     cumulants: ThrustCumulants
     passes: int
     residual: float
+    std_error: NDArray
     standard_error: Mapping[str, NDArray] = field(default_factory=dict)
 
     __repr__ = brief_repr
 
 
-def summarise(solution: ClosedLoopSolution, exponent: float) -> RotorSimulation:
+def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
     """Return the estimates from all records of a solution, with DELs for a Wöhler exponent."""
-    rotor, response, lines = solution.rotor, solution.response, solution.samples[0].records.omega
-    groups = (
-        (*equivalent_winds(rotor, s.records, residual_thrust(s, rotor)), s.records.probability)
-        for s in solution.samples
-    )
-    slow = lines[:_NON_GAUSSIAN]
+    rotor, response, sample = solution.rotor, solution.response, solution.sample
+    records = sample.records
+    winds = equivalent_winds(rotor, records, residual_thrust(sample, rotor))
+    groups = zip(*map(records.by_group, (*winds, records.within_group)), strict=True)
+    slow = records.omega[:_NON_GAUSSIAN]
     signals = [np.isin(response.dofs, name) for name in ("rotor_speed", "generator_torque")]
     rows = np.array([*_monitored_rows(response, rotor), *signals])
     to_wind = np.vstack([rows @ response.to_wind.T, np.ones(len(response.to_wind))])
     return RotorSimulation(
         wind=solution.wind,
         response=rotor,
-        signals=rotor_statistics(solution.samples),
-        damage=np.hstack([sample.damage(float(exponent)) for sample in solution.samples]),
+        signals=rotor_statistics(sample),
+        damage=sample.damage(exponent),
         exponent=exponent,
         omega=response.excitation.omega,
-        linear_spectra=_signal_spectra(response.to_rotor_inputs()),
+        linear_spectra=_signal_spectra(response),
         cumulants=thrust_cumulants(slow, response.excitation.omega, to_wind, groups),
         passes=solution.passes,
         residual=solution.residual,
+        std_error=relative_std_error(sample),
     )
 
 
-def replicates(
-    whole: RotorSimulation, solution: ClosedLoopSolution
-) -> Iterator[tuple[Response, RotorSimulation]]:
-    """Yield one estimate for each of the g samples, in which that sample has more weight.
+class _Floater:
+    """The floater with other linear rotors, while drag and moorings keep their linearisation.
 
-    The weights make the standard deviation of any smooth statistic over the replicates its standard
-    error (random group method; K. M. Wolter, Introduction to Variance Estimation, 2007, chapter 2).
-    The motions change to first order, with the linearisations of drag and moorings held.
+    A rotor changes only the k equations of its signals, so the motions follow from an update of
+    rank k (Woodbury identity).
     """
-    samples, base, omega = solution.samples, solution.response, whole.omega
-    unit = np.eye(len(base.dofs))[:, [base.dofs.index(name) for name in ROTOR_SIGNALS]]
-    receptance = np.linalg.solve(base.stiffness_at(np.arange(len(omega))), unit)
-    motion, g = np.moveaxis(base.motion, -1, 0).copy(), len(samples)
 
-    def signals(rotor: RotorResponse) -> NDArray:  # (n, k, r), per unit of the inputs
-        by_motion, by_wind = rotor.equations(omega, base.dofs)
-        out = by_motion @ motion
-        out[..., len(base.excitation.heading)] += by_wind
-        return out
+    def __init__(self, response: Response, rotor: RotorResponse):
+        self.response, omega, dofs = (
+            response.to_rotor_inputs(),
+            response.excitation.omega,
+            response.dofs,
+        )
+        unit = np.eye(len(dofs))[:, [dofs.index(name) for name in ROTOR_SIGNALS]]
+        self._receptance = np.linalg.solve(response.stiffness_at(np.arange(len(omega))), unit)
+        self._by_motion, self._by_wind = rotor.equations(omega, dofs)
 
-    unchanged = signals(whole.response)
-    for weights in 1 / g + (np.eye(g) - 1 / g) / np.sqrt(g - 1):
-        rotor = identify(samples, whole.response.nacelle, weights)
-        change = np.moveaxis(receptance @ (signals(rotor) - unchanged), 0, -1)
-        response = replace(base, motion=np.add(base.motion, change, order="C"))
+    def with_rotor(self, rotor: RotorResponse) -> Response:
+        """Return the response to the waves and the rotor-effective wind speed."""
+        base = self.response
+        by_motion, by_wind = rotor.equations(base.excitation.omega, base.dofs)
+        by_motion = by_motion - self._by_motion
+        signals = by_motion @ np.moveaxis(base.motion, -1, 0)  # (n, k, r), per unit of the inputs
+        signals[..., -1] += by_wind - self._by_wind
+        loop = np.eye(len(ROTOR_SIGNALS)) - by_motion @ self._receptance
+        change = self._receptance @ np.linalg.solve(loop, signals)
+        return replace(base, motion=np.add(base.motion, np.moveaxis(change, 0, -1), order="C"))
+
+
+def replicates(
+    whole: RotorSimulation, sample: Sample, response: Response
+) -> Iterator[tuple[Response, RotorSimulation]]:
+    """Yield the estimates with the `replicate_weights`, given the response with `whole`."""
+    floater = _Floater(response, whole.response)
+    for weights in replicate_weights(sample.records.groups):
+        rotor = identify(sample, whole.response.nacelle, weights)
+        changed = floater.with_rotor(rotor)
         estimate = replace(
             whole,
             response=rotor,
-            signals=rotor_statistics(samples, weights),
-            linear_spectra=_signal_spectra(response),
+            signals=rotor_statistics(sample, weights),
+            linear_spectra=_signal_spectra(changed),
             cumulants=whole.cumulants.weighted(weights),
         )
-        yield response, estimate
+        yield changed, estimate
 
 
 def _signal_spectra(response: Response) -> NDArray:
@@ -160,7 +179,7 @@ def _signal_spectra(response: Response) -> NDArray:
 
 def solve_closed_loop(
     wind: RotorInWind,
-    groups: Sequence[Records],
+    records: Records,
     solve_with: Callable[[RotorResponse], Response],
     start: RotorResponse,
 ) -> ClosedLoopSolution:
@@ -171,41 +190,56 @@ def solve_closed_loop(
     Parameters
     ----------
     solve_with : callable
-        Returns the response of the floater with a linear rotor.
+        Returns the response of the floater with a linear rotor. It is called again only if the
+        motion changes enough to need another linearisation of drag and moorings.
     start : RotorResponse
         First estimate, such as that with the nacelle at rest.
     """
-    rotor, response = start, solve_with(start)
-    thrusts = [np.zeros_like(records.wind) for records in groups]
+    rotor, floater = start, _Floater(solve_with(start), start)
+    response, thrust, to_feedback = floater.response, np.zeros_like(records.wind), None
+    size = linearised_size = _monitored(response, rotor)
     for passes in range(1, MAX_PASSES + 1):
-        samples = tuple(
-            simulate_pass(wind, response, rotor, records, thrust)
-            for records, thrust in zip(groups, thrusts, strict=True)
-        )
-        before, rotor = _monitored(response, rotor), identify(samples, start.nacelle)
-        response = solve_with(rotor)
-        change = np.abs(_monitored(response, rotor) - before) / np.where(before > 0, before, 1.0)
-        if passes > 1 and change.max() < PASS_TOLERANCE:
+        sample = simulate_pass(wind, response, rotor, records, thrust, to_feedback)
+        rotor, to_feedback = identify(sample, start.nacelle), sample.to_feedback
+        response = floater.with_rotor(rotor)
+        if _change(_monitored(response, rotor), linearised_size) > _SAME_DRAG:
+            floater = _Floater(solve_with(rotor), rotor)
+            response = floater.response
+            linearised_size = _monitored(response, rotor)
+        before, size = size, _monitored(response, rotor)
+        if passes > 1 and _change(size, before) < PASS_TOLERANCE:
             break
-        for thrust, sample in zip(thrusts, samples, strict=True):
-            thrust += (residual_thrust(sample, rotor) - thrust) * (RELAXATION if passes > 1 else 1)
+        thrust += (residual_thrust(sample, rotor) - thrust) * (RELAXATION if passes > 1 else 1)
     return ClosedLoopSolution(
         wind=wind,
         response=response,
         rotor=rotor,
-        samples=samples,
+        sample=sample,
         passes=passes,
-        residual=float(change.max()),
+        residual=_change(size, before),
     )
 
 
+def _change(values: NDArray, before: NDArray) -> float:
+    """Return the largest relative change."""
+    return float(np.max(np.abs(values - before) / np.where(before > 0, before, 1.0)))
+
+
 def simulate_pass(
-    wind: RotorInWind, response: Response, rotor: RotorResponse, records: Records, thrust: NDArray
+    wind: RotorInWind,
+    response: Response,
+    rotor: RotorResponse,
+    records: Records,
+    thrust: NDArray,
+    to_feedback: NDArray | None = None,
 ) -> Sample:
-    """Simulate the rotor on a floater driven by waves, wind and a residual thrust (f, c)."""
+    """Simulate the rotor on a floater driven by waves, wind and a residual thrust (f, c).
+
+    `to_feedback` is that of an earlier pass, which hardly changes.
+    """
     rows = rotor.nacelle.sensors(records.omega, response.dofs)
     velocity, linear = _motion(response, rotor, records, thrust, rows)
-    return simulate_sample(wind, records, velocity, records.wind - linear[:, 2])
+    return simulate_sample(wind, records, velocity, records.wind - linear[:, 2], to_feedback)
 
 
 def equivalent_winds(

@@ -37,9 +37,22 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
         squares = system.drag.in_oscillation(omega).factors * np.abs(speed) ** 2
         lost = float(squares.sum(axis=1) @ np.linalg.norm(speed, axis=1))
     lost -= float((rate.conj() @ system.quadratic.force(rate)).real)
-    added = radiation_at(system.hydro, np.array([omega]))[0][0]
-    mass = system.mass + platform_matrix(system.dofs, added)
-    gained = -ratio * omega**3 * float((shape.conj() @ mass @ shape).real)
+    gained = -ratio * omega**3 * _modal_mass(system, omega, shape)
     if not lost > 0:
         return np.inf
     return gained / (_POWER * lost) * abs(shape[system.dofs.index(leading_dof(modes.names[mode]))])
+
+
+def drag_damping_ratio(system: System, modes: Modes, mode: int, damping: np.ndarray) -> float:
+    """Return the damping ratio that a linearised drag (6, 6) adds to a mode, to first order."""
+    omega, shape = modes.frequency[mode], modes.shape[:, mode]
+    motion = to_platform(system, shape)
+    return float((motion.conj() @ damping @ motion).real) / (
+        2 * omega * _modal_mass(system, omega, shape)
+    )
+
+
+def _modal_mass(system: System, omega: float, shape: np.ndarray) -> float:
+    added = radiation_at(system.hydro, np.array([omega]))[0][0]
+    mass = system.mass + platform_matrix(system.dofs, added)
+    return float((shape.conj() @ mass @ shape).real)

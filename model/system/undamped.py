@@ -8,6 +8,8 @@ mooring stiffness and thereby their own natural frequency.
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 import numpy as np
 
 from model.conventions import PLATFORM_DOFS
@@ -21,7 +23,7 @@ MOORED_MOTIONS = ("surge", "sway", "yaw")
 
 
 def finite_duration_damping(
-    system: System, mean: MeanPosition, modes: Modes, *, drag: bool
+    system: System, mean: MeanPosition, natural_modes: Callable[[], Modes], *, drag: bool
 ) -> ConstantMatrices | None:
     """Return the damping that raises the half-widths of the moored modes to 1 / T.
 
@@ -33,6 +35,9 @@ def finite_duration_damping(
     quadratic = np.tensordot(system.drag.factors, motion**2)
     quadratic = quadratic + np.diag(system.quadratic.linear(np.ones(1)))
     damped = drag & (quadratic > 1e-12 * quadratic.max())
+    if damped[np.isin(PLATFORM_DOFS, MOORED_MOTIONS)].all():
+        return None
+    modes = natural_modes()
     minimum, added = system.hydro.frequency_scale / SEA_STATE, {}
     for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
         if (

@@ -20,6 +20,8 @@ from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.report.html import alerts_html
 from model.environment.sea import breaking_height
 
+pytestmark = pytest.mark.extended
+
 
 def replaced(path, old, new):
     text = path.read_text()
@@ -57,7 +59,6 @@ def test_a_state_with_an_error_has_no_statistics(cli, trial, tmp_path):
     assert not (tmp_path / "out").exists()
 
 
-@pytest.mark.extended
 def test_unstable_models_are_not_exported(trial, tmp_path):
     study = trial()
     hydrodyn = study.parent / "input" / "HydroDyn.dat"

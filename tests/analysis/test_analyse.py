@@ -25,6 +25,7 @@ One operating case and one storm, with settings that are not the defaults
 10800 Duration
 16 NRealisations
 7 Seed
+True StandardErrors
 -----
 2 NStates
 Name WindSpeed Turbulence Hs Tp WaveDir Turbine DLC Hours
@@ -89,7 +90,9 @@ def test_run_loads_and_python_agree(cli, study, results, tmp_path):
         for alerts in (run["alerts"], loads["alerts"], plain(results.alerts))
     ]
     assert serious[0] == serious[1] == serious[2] >= {("overspeed", "rated"), ("air_gap", "storm")}
-    expected = fowtio.Settings(frequency_count=300, duration=10800, realisations=16, seed=7)
+    expected = fowtio.Settings(
+        frequency_count=300, duration=10800, realisations=16, seed=7, standard_errors=True
+    )
     assert fowtio.Settings(**run["settings"]) == fowtio.Settings(**loads["settings"]) == expected
 
 

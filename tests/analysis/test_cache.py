@@ -15,6 +15,8 @@ from fowtio.analysis.operating_point import operating_points
 from model.loads.periodic import Harmonics
 from model.values import fingerprint
 
+pytestmark = pytest.mark.extended
+
 SETTINGS = fowtio.Settings(frequency_count=100, realisations=16, wind_grid=5, del_method="dirlik")
 VALUE = {"a": (Harmonics(fundamental=1.0, orders=np.array([1]), amplitude=np.array([2j])), None)}
 

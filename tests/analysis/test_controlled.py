@@ -22,6 +22,8 @@ from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.rotor.simulation import steady_state
 from model.system.response import solve
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture(scope="module")
 def operating(oc4_folder):

@@ -15,6 +15,8 @@ from model.conventions import PLATFORM_DOFS
 from model.linearisation.transfer import direct_transfer, wave_input
 from model.loads.channels import channel_response
 
+pytestmark = pytest.mark.extended
+
 WAVE = "HD Extended input: wave elevation at platform ref point, m"
 COMPARED = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA")
 

@@ -21,6 +21,8 @@ from model.dynamics.solve import linear_terms
 from model.environment.airy import wavenumber
 from model.mooring.network import subsystem
 
+pytestmark = pytest.mark.extended
+
 VALIDATION = Path(__file__).parents[2] / "validation"
 PAIR = VALIDATION / "shared_mooring"
 SEA = fowtio.SeaState(significant_height=6.0, peak_period=11.0, heading=np.radians(30))
@@ -194,7 +196,7 @@ def test_a_shared_line_that_cannot_reach_is_named(folder):
 
 
 def test_run_writes_the_plan_view_and_reports_what_is_left_out(cli, tmp_path):
-    done = cli("run", PAIR / "input/pair.fstf", "-o", tmp_path / "out", "--json")
+    done = cli("run", PAIR / "input/pair.fstf", "-o", tmp_path / "out", "--json", "--images")
     data = json.loads(done.out)
     assert done.code == 0
     assert {"wakes", "hydrodynamic_interaction"} <= {alert["code"] for alert in data["alerts"]}

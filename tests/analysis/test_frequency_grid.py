@@ -15,6 +15,8 @@ from model.environment.sea import SeaState, moments, wave_spectrum
 from model.hydro.coefficients import excitation_at
 from model.system.undamped import SEA_STATE
 
+pytestmark = pytest.mark.extended
+
 ROOT = Path(__file__).resolve().parents[2]
 BENCHMARK = runpy.run_path(str(ROOT / "benchmarks/convergence.py"))
 DEFAULT = fowtio.Settings()
@@ -47,13 +49,12 @@ def tlp():
             pytest.param(
                 f"scorecard/{name}/study",
                 "high" if "taut" in name else "low high storm",
-                marks=pytest.mark.extended if name == "semi_15mw" else pytest.mark.slow,
+                marks=() if name == "semi_15mw" else pytest.mark.slow,
             )
             for name in SCORECARD
         ),
     ],
 )
-@pytest.mark.extended
 def test_four_times_the_frequencies(study, names):
     settings = replace(DEFAULT, realisations=16)  # the same records on both grids
     table = BENCHMARK["changes"](*bundled(study, *names.split()), settings, realisations=False)

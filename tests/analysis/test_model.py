@@ -23,6 +23,8 @@ from model.rotor.linear_controller import RotorSchedule
 from model.structure.tower import Tower
 from model.structure.turbine import RigidBody, Rotor
 
+pytestmark = pytest.mark.extended
+
 SETTINGS = fowtio.Settings(frequency_count=100, realisations=16)
 SEA = fowtio.SeaState(significant_height=3.0, peak_period=9.0)
 CALM = fowtio.LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=SEA)
@@ -87,7 +89,6 @@ def pitch_gain(model, inputs):
     [(s, c) for s in (TABULATED, CONTROLLED) for c in (line_length, ballast, tower_stiffness)]
     + [(CONTROLLED, pitch_gain)],
 )
-@pytest.mark.extended
 def test_a_change_in_memory_equals_the_edited_file(models, folder, study, change):
     cases = (
         (CALM, STEADY) if study == TABULATED else (TURBULENT if change is pitch_gain else STEADY,)

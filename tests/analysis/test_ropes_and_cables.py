@@ -19,6 +19,8 @@ from model.mooring.system import mooring_state
 sys.path.append(str(Path(__file__).parents[2] / "validation" / "moorings"))
 import compare
 
+pytestmark = pytest.mark.extended
+
 external = pytest.mark.skipif(
     "FOWTIO_EXTERNAL" not in os.environ, reason="FOWTIO_EXTERNAL is not set"
 )
@@ -105,7 +107,6 @@ def test_lines_in_a_current_have_the_mean_offset_of_the_waves_in_either_directio
     assert np.sqrt(np.trapezoid(along[1, -1], item.omega)) == pytest.approx(std, rel=0.02)
 
 
-@pytest.mark.extended
 def test_run_checks_a_cable_against_its_limits(deck, cli, tmp_path):
     """The hang-off carries 140 m of cable with 170 N/m, and the sag bend has a radius near 15 m."""
     types = "cable 0.15 35.5 5e8 -1 2e4 1.2 1 0 0\nbuoy 0.3 60 5e8 -1 2e4 1.2 1 0 0\n"
@@ -129,7 +130,7 @@ def test_run_checks_a_cable_against_its_limits(deck, cli, tmp_path):
     messages = " ".join(alert["message"] for alert in data["alerts"] if alert["code"] == "cable")
     assert "below CableRadius" in messages
     assert "CableTension" not in messages
-    assert list((tmp_path / "out").rglob("*cables*.png"))
+    assert '<figure id="cables"' in (tmp_path / "out/report.html").read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize(

@@ -14,6 +14,8 @@ from fowtio.results.histories import write_history
 from model.loads.statistics import ESTIMATES
 from model.system import closed_loop
 
+pytestmark = pytest.mark.extended
+
 RATED_TORQUE = 43093.55  # N m, NREL/TP-500-38060, section 7.2
 
 
@@ -138,7 +140,6 @@ def test_histories_in_a_storm_have_the_statistics(oc4_folder):
     assert_histories_agree(fowtio.analyse(fowtio.build(study), study.states[2:], study.settings)[0])
 
 
-@pytest.mark.extended
 def test_reference_sea_against_the_own_sea(run, rated, monkeypatch):
     monkeypatch.setattr(RotorSimulator, "reference_sea", lambda *_: None)
     assert_converged(rated, run())
@@ -152,7 +153,7 @@ def test_reference_sea_against_the_own_sea(run, rated, monkeypatch):
 )
 def test_standard_errors_are_the_scatter_over_seeds(run):
     """The scatter of 16 seeds is between 0.48 and 1.59 of the true one with probability 0.998."""
-    results = [run(seed=seed, realisations=64) for seed in range(16)]
+    results = [run(seed=seed, realisations=256, standard_errors=True) for seed in range(16)]
     scatter = np.std([estimates(result) for result in results], axis=0, ddof=1)
     stated = np.sqrt(np.mean([result.statistics.standard_error.T**2 for result in results], axis=0))
     s = results[0].statistics

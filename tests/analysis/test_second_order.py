@@ -25,6 +25,8 @@ from model.mooring.system import mooring_state
 from model.system.assemble import equilibrium
 from model.system.response import solve
 
+pytestmark = pytest.mark.extended
+
 STUDY = """------- FOWTIO STUDY FILE -----
 storm with mean drift
 ------- MODEL -----

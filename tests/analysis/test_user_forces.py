@@ -10,6 +10,8 @@ import pytest
 
 import fowtio
 
+pytestmark = pytest.mark.extended
+
 PAGE = Path(__file__).parents[2] / "docs" / "how-to" / "extending.md"
 
 

@@ -34,13 +34,15 @@ from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
 from fowtio.results.inputs import input_files
 from fowtio.results.report.run import write_results
-from fowtio.results.report.workbook import sheets
+from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults
 from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 from model.frequencies import integration_weights
 from model.hydro.coefficients import infinite_added_mass
 from model.timeseries.synthesis import synthesise
+
+pytestmark = pytest.mark.extended
 
 
 @pytest.fixture(scope="module")
@@ -53,7 +55,7 @@ def loads(oc4_loads):
 def folder(oc4, loads, tmp_path_factory):
     """Everything written once."""
     path = tmp_path_factory.mktemp("results") / "oc4"
-    written = write_results(oc4.model, loads, path)
+    written = write_results(oc4.model, loads, path, images=True, sheets=True)
     assert written
     assert all(p.is_file() for p in written)
     assert sorted(written) == sorted(p for p in path.rglob("*") if p.is_file())
@@ -93,7 +95,6 @@ def test_results_fail_whole(oc4, loads, tmp_path, monkeypatch, existing):
     assert [p.name for p in tmp_path.iterdir()] == (["out"] if existing else [])
 
 
-@pytest.mark.extended
 def test_results_replace_those_of_the_earlier_run(oc4, loads, folder, tmp_path):
     """Tables alone after a run with a report: nothing of that run stays beside the new data."""
     shutil.copytree(folder, tmp_path / "out")
@@ -438,7 +439,7 @@ class TestWorkbook:
             dataclasses.replace(i, case=dataclasses.replace(i.case, name=n))
             for i, n in zip(loads, names, strict=True)
         ]
-        write_workbook(tmp_path / "a.xlsx", sheets(oc4, renamed))
+        write_workbook(tmp_path / "a.xlsx", workbook_sheets(oc4, renamed, spectra=True))
         book = openpyxl.load_workbook(tmp_path / "a.xlsx", read_only=True)
         found = [n for n in book.sheetnames if n.startswith("RAO")]
         assert len(set(found)) == 2
@@ -551,7 +552,6 @@ class TestReport:
 
 
 @needs_chromium
-@pytest.mark.extended
 def test_report_in_a_browser(folder, loads, tmp_path):
     """It fits every width, and charts give the model's numbers under the pointer and on other
     axes.

@@ -14,6 +14,8 @@ from fowtio.analysis.assembly import assemble_study
 from fowtio.errors import CheckError, FowtioError, ModelError
 from fowtio.results.study_results import run_study
 
+pytestmark = pytest.mark.extended
+
 STUDY = """------- FOWTIO STUDY FILE -------
 Wrong
 --- MODEL ---
@@ -341,7 +343,6 @@ def test_the_studies_themselves_are_sound(study):
 
 
 @pytest.mark.parametrize("row", TABLE.strip().splitlines())
-@pytest.mark.extended
 def test_nothing_wrong_is_silent(study, oc4_folder, row):
     file, what, new, expected = (part.strip() for part in row.split("|"))
     path = next(study.parent.rglob(f"{file}*"))

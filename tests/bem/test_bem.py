@@ -42,6 +42,8 @@ from fowtio.study.hull import read_hull
 from model.design.families import oc4, semisubmersible, tension_leg_platform
 from model.environment.airy import wavenumber
 
+pytestmark = pytest.mark.extended
+
 HEMISPHERE = [(10 * np.sin(a), -10 * np.cos(a)) for a in np.linspace(np.pi / 2, 0.0, 9)]
 SPAR = """title = "small spar"
 kind = "spar"
@@ -228,7 +230,6 @@ print(function.tabulated_integrals.sum())
 """
 
 
-@pytest.mark.extended
 def test_processes_share_an_empty_or_a_damaged_cache(tmp_path):
     """Several processes build the table of the Green function at once, and a damaged one is
     replaced.
@@ -364,7 +365,7 @@ def test_bem_command_reports_as_json(tmp_path):
     document = json.loads(result.stdout)
     assert document["volume"] == pytest.approx(np.pi * 16 * 20, rel=1e-9)
     suffixes = {f.rsplit(".", 1)[1] for f in document["files"]}
-    assert suffixes == {"nc", "1", "3", "hst", "8", "html", "png", "svg"}
+    assert suffixes == {"nc", "1", "3", "hst", "8", "html"}
 
 
 @pytest.mark.slow

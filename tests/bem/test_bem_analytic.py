@@ -22,6 +22,8 @@ from fowtio.floater.bem.solver import (
 from fowtio.study.hull import read_hull
 from model.hydro.far_field import far_field_drift
 
+pytestmark = pytest.mark.extended
+
 
 def coefficients(meshes, omega, settings):
     """Return added mass and far-field damping of two meshes, extrapolated."""

@@ -127,7 +127,16 @@ def test_comparing_with_itself_finds_nothing_and_draws(tmp_path):
         + WATER.replace("count = 2", "count = 3")
     )
     runner, out = CliRunner(), tmp_path / "out"
-    arguments = ["bem", str(tmp_path / "spar.toml"), "-o", str(out), "--jobs", "1", "--json"]
+    arguments = [
+        "bem",
+        str(tmp_path / "spar.toml"),
+        "-o",
+        str(out),
+        "--jobs",
+        "1",
+        "--json",
+        "--images",
+    ]
     assert runner.invoke(app, arguments).exit_code == 0
     result = runner.invoke(app, [*arguments, "--compare", str(out / "spar.nc")])
     assert result.exit_code == 0, result.output

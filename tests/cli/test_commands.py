@@ -213,7 +213,9 @@ def test_run_with_figures(cli, trial):
     text = report.read_text()
     assert text.lstrip().lower().startswith("<!doctype html")
     assert not re.search(r'(src|href)="(?!#|data:|results\.|explorer\.)', text)  # self-contained
-    assert any(p.suffix == ".png" for p in (study.parent / "out").rglob("*"))
+    assert '<figure id="system"' in text
+    written = {path.name for path in report.parent.iterdir()}
+    assert written == {"report.html", "explorer.html", "results.nc", "results.xlsx"}
 
 
 @pytest.mark.parametrize("encoding", ["ascii", "cp1252"])

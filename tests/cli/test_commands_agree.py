@@ -14,8 +14,6 @@ from explorer_page import Page
 import fowtio
 from fowtio.results.explorer import variations
 
-pytestmark = pytest.mark.extended
-
 TOLERANCE = 0.005  # the requirement; the explorer does not interpolate, so it needs no more
 KEYS = "mean", "std", "equivalent_range", "expected_maximum"
 ATTRIBUTES = dict(zip(KEYS, ("mean", "std", "equivalent", "maximum"), strict=True))

@@ -10,6 +10,8 @@ from fowtio.report.terminal import print_document
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation
 
+pytestmark = pytest.mark.extended
+
 
 def add_column(study, name, unit, value):
     lines = study.read_text().split("\n")
@@ -20,7 +22,6 @@ def add_column(study, name, unit, value):
 
 
 @pytest.mark.parametrize("command", ["history --duration 100", "fmu --inputs wind"])
-@pytest.mark.extended
 def test_shear_is_reported(cli, trial, oc4_folder, tmp_path, command):
     files = oc4_folder / "linearisation/turbine/U11"
     row = f'11.0 "{files}/m.*.lin" "{files}/turbine.fst" auto'

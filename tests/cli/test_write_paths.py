@@ -20,6 +20,8 @@ from test_commands import one_reference
 from fowtio import atomic
 from fowtio.fmu.runtime.binary import runtime_binary, this_platform
 
+pytestmark = pytest.mark.extended
+
 COMMANDS = {
     "run": "run {study} --no-figures -o {out}",
     "history": "history {study} --duration 100 -o {out}",

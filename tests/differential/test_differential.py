@@ -29,6 +29,8 @@ from fowtio.differential.variants import (
 from fowtio.errors import ModelError
 from fowtio.validation.openfast.runs import find_program
 
+pytestmark = pytest.mark.extended
+
 ROOT = Path(__file__).parents[2]
 VARIANTS, REFERENCES = read_variants(ROOT / FOLDER), read_references(ROOT / FOLDER)
 PUBLISHED = read_results(ROOT / FOLDER / RESULTS)
@@ -57,7 +59,6 @@ def test_a_sample_of_changes(tmp_path):
     assert_as_published([VARIANTS[name] for name in SAMPLE], tmp_path)
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("base", [v.name for v in VARIANTS.values() if v.module == BASE])
 def test_no_change_is_silently_wrong(base, tmp_path):
     changes = [v for v in VARIANTS.values() if v.module != BASE and v.base.name == base]
@@ -136,7 +137,6 @@ def test_a_seed_draws_combinations_of_changes_that_agree():
         assert list(PUBLISHED.verdict[list(set(parts))]) == 4 * [AGREES]
 
 
-@pytest.mark.extended
 @pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is not installed")
 def test_openfast_reproduces_a_reference(tmp_path):
     complete_references([INERTIA], VARIANTS, tmp_path, tmp_path, find_program(None))

@@ -73,9 +73,12 @@ def test_the_load_case_and_its_spectra(page, results):
 
 def test_every_load_case_can_be_chosen(oc4):
     cases = [replace(oc4.named_case("storm"), name=str(k)) for k in range(9)]
-    groups = variations.slider_stops(oc4.model, cases, brief=True)
+    groups = variations.slider_stops(oc4.model, cases, brief=False)
     assert [next(iter(group)) for group in groups] == cases
     assert sum(len(group) > 1 for group in groups) == variations.MAX_VARIED
+    assert [list(g) for g in variations.slider_stops(oc4.model, cases, brief=True)] == [
+        [c] for c in cases
+    ]
 
 
 def test_two_designs_and_a_position_without_solution(oc4, tmp_path, monkeypatch):

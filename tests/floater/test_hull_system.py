@@ -35,6 +35,8 @@ from model.structure.contributions import (
 from model.structure.turbine import structural_matrices
 from model.system.assemble import assemble, equilibrium, natural_modes
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture(scope="module")
 def database():

@@ -17,6 +17,8 @@ from model.dynamics.equilibrium import equilibrium
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import mooring_state
 
+pytestmark = pytest.mark.extended
+
 DEPTHS = {"taut": 600.0, "semi_taut": 200.0}
 STORM = fowtio.LoadCase(
     name="storm",
@@ -97,7 +99,6 @@ def test_moorings_that_cannot_be_are_refused(tmp_path, system, more, words):
         propose_study(hull_file(tmp_path, system, more), read_turbine("nrel5mw"), 200.0, 2.0)
 
 
-@pytest.mark.extended
 def test_a_taut_design_is_priced_and_analysed_as_its_exported_study(tmp_path):
     whole, path = (
         fowtio.load_optimisation("controller"),

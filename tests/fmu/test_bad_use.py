@@ -24,6 +24,8 @@ from fowtio.fmu.runtime.data_file import pack_arrays
 from fowtio.fmu.tables import rotor_table
 from model.rotor.closed_loop import RotorInWind
 
+pytestmark = pytest.mark.extended
+
 DRIVER, INSTANCES = (Path(__file__).with_name(name) for name in ("driver.c", "instances.c"))
 FMI2 = runtime_sources("2.0")[0]
 SANITIZERS = ("-g", "-fsanitize=address,undefined,float-cast-overflow", "-fno-sanitize-recover=all")
@@ -143,7 +145,6 @@ def test_data_files_with_a_valid_checksum_and_wrong_contents(oc4_folder, sanitiz
     assert 1 < loaded < len(folders)
 
 
-@pytest.mark.extended
 def test_the_sources_compile_without_warnings(tmp_path):
     """Without optimisation; the slow test adds what only the optimiser finds."""
     for version in ("2.0", "3.0"):

@@ -15,6 +15,8 @@ from model.dynamics.force import ConstantMatrices
 from model.mooring.system import mooring_state
 from model.reduce.state_space import transfer_functions
 
+pytestmark = pytest.mark.extended
+
 
 def test_a_changed_model_is_exported_as_changed(oc4, oc4_loads, tmp_path):
     """Longer lines have less tension; the model has no files and a force of the user."""
@@ -40,7 +42,6 @@ def test_a_changed_model_is_exported_as_changed(oc4, oc4_loads, tmp_path):
         assert b"winch" in archive.read("documentation/index.html")
 
 
-@pytest.mark.extended
 def test_dynamic_lines_in_a_storm(oc4_folder, tmp_path):
     """With quasi-static lines, σ of the tensions would be less than half of that in `run`."""
     model = fowtio.build(oc4_folder / "oc4_moordyn.fowt")
@@ -52,7 +53,6 @@ def test_dynamic_lines_in_a_storm(oc4_folder, tmp_path):
     assert not [str(each) for each in found if each.excess > 1]
 
 
-@pytest.mark.extended
 def test_an_undamped_resonance_is_reported(oc4_folder, tmp_path):
     """Heave of the TLP lies above its coefficients, where nothing damps it."""
     model = fowtio.build(oc4_folder.parent / "mit_tlp/tlp.fowt")
@@ -65,7 +65,6 @@ def test_an_undamped_resonance_is_reported(oc4_folder, tmp_path):
     assert max(e.undamped for e in exported.errors if e.channel == "TwrBsFzt") > 0.5
 
 
-@pytest.mark.extended
 def test_the_internal_sea_has_the_spectrum_of_the_load_case(oc4, tmp_path):
     """A Pierson-Moskowitz sea with cut-offs, in steady wind, and the ranges of both."""
     sea = fowtio.SeaState(
@@ -91,7 +90,6 @@ def test_the_internal_sea_has_the_spectrum_of_the_load_case(oc4, tmp_path):
     assert [finding.passed for finding in fowtio.check_fmu(exported)] == [True, True]
 
 
-@pytest.mark.extended
 def test_fairlead_forces_from_outside_keep_their_levers(oc4, tmp_path):
     """Constant horizontal tensions H at a radius R resist yaw with the stiffness Σ H R."""
     exported = fowtio.export_fmu(oc4, tmp_path, state="storm", inputs=[], moorings=False)
@@ -103,7 +101,6 @@ def test_fairlead_forces_from_outside_keep_their_levers(oc4, tmp_path):
     assert 1 / abs(compliance) == pytest.approx(state.fairlead_horizontal @ radius, rel=0.01)
 
 
-@pytest.mark.extended
 def test_still_water_is_reported(oc4_folder, tmp_path):
     still = fowtio.SeaState(kind="still")
     case = fowtio.LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=still)

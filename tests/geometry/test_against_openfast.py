@@ -25,6 +25,8 @@ from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.subdyn import read_subdyn
 from fowtio.study.case import LinearisationEntry, load
 
+pytestmark = pytest.mark.extended
+
 STORED = json.loads(REFERENCES.read_text())
 DEGREE = np.pi / 180
 # By the start of a name: OpenFAST's unit in SI, and a negligible mean in that unit
@@ -81,7 +83,6 @@ def test_regular_waves(tmp_path, variant):
         ("parked", ["GenPwr", "RotSpeed", *TOWER]),
     ],
 )
-@pytest.mark.extended
 def test_steady_wind(tmp_path, variant, channels):
     assert_means(solved(tmp_path, variant), variant, channels, 0.05)
 
@@ -97,7 +98,6 @@ def test_subdyn_mass(tmp_path, count):
     assert body.inertia[np.triu_indices(3)] == pytest.approx(inertia, abs=1e-5 * max(inertia))
 
 
-@pytest.mark.extended
 @pytest.mark.skipif(not shutil.which("openfast"), reason="needs OpenFAST")
 def test_linearisation_about_the_reference_point(tmp_path):
     """The turbine of a .lin file gives the periods and the offset of its structural data."""

@@ -16,6 +16,8 @@ from model.hydro.coefficients import infinite_added_mass
 from model.reduce.ports import force_ports
 from model.structure.dampers import Damper
 
+pytestmark = pytest.mark.extended
+
 OBLIQUE = {
     "primary": "operating.fst",
     "ed": OFF_CENTRE | {"NacYaw": 90},
@@ -42,7 +44,6 @@ def test_hub_motion_from_recorded_channels(tmp_path):
     )  # 25 m × 3° of heel is 1.3 m
 
 
-@pytest.mark.extended
 def test_fmu_ports_are_on_the_tower(tmp_path):
     assembly = check_study(write_deck(tmp_path, **OBLIQUE))
     found = linearise(assembly, inputs=("tower_force",), points={"top": (14.43, 25, 87.6)})
@@ -80,7 +81,6 @@ def test_period_with_infinite_frequency_added_mass(tmp_path):
     assert modes.frequency_infinite == pytest.approx(modes.frequency, rel=1e-6)
 
 
-@pytest.mark.extended
 def test_fmu_with_locked_motions(tmp_path, cli):
     cli("fmu", write_deck(tmp_path, ed=VARIANTS["locked"]["ed"]), "-o", tmp_path / "locked.fmu")
     series = fmpy.simulate_fmu(
@@ -91,7 +91,6 @@ def test_fmu_with_locked_motions(tmp_path, cli):
     assert 0 < series["Platform.Pitch"].std() < np.radians(1)
 
 
-@pytest.mark.extended
 @pytest.mark.skipif("FOWTIO_EXTERNAL" not in os.environ, reason="FOWTIO_EXTERNAL is not set")
 def test_modes_of_focal():
     """The deck has dampers, and its controller brings the pitch mode close to that of yaw."""

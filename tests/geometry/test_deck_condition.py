@@ -16,6 +16,8 @@ from fowtio.study.from_deck import write_deck_study
 from fowtio.validation.openfast.turbsim import turbsim_input
 from model.values import differences
 
+pytestmark = pytest.mark.extended
+
 HAWC = {"WindType": 5, "RefHt_Hawc": 66, "URef": 12, "dx": 11.25, "ny": 33, "nz": 33, "dz": 4}
 HAWC |= {f"FileName_{c}": '"box.bin"' for c in "uvw"}
 WINDS = {
@@ -60,7 +62,6 @@ def test_wind_at_the_hub(tmp_path, name, speed, degrees):
     assert not alerts
 
 
-@pytest.mark.extended
 @pytest.mark.skipif(not shutil.which("openfast"), reason="needs OpenFAST")
 @pytest.mark.parametrize("name", WINDS)
 def test_wind_of_openfast(tmp_path, name):

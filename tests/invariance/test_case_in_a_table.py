@@ -3,6 +3,8 @@
 import pytest
 from floaters import load_case
 
+pytestmark = pytest.mark.extended
+
 OTHER_SEAS = [
     {"Hs": 1.0, "Tp": 7.0},
     {"Hs": 1.5, "Tp": 6.0, "WaveDir": 0.0},
@@ -13,16 +15,7 @@ OTHER_SEAS = [
 
 @pytest.mark.parametrize(
     "features",
-    [
-        "waves",
-        "current",
-        "parked",
-        pytest.param("operating", marks=pytest.mark.extended),
-        "spreading",
-        "qtf",
-        "qtf_file",
-        "dynamic_mooring",
-    ],
+    ["waves", "current", "parked", "operating", "spreading", "qtf", "qtf_file", "dynamic_mooring"],
 )
 def test_among_other_seas(floater, assert_same, features):
     deck, case = floater(), load_case(features)
@@ -31,7 +24,6 @@ def test_among_other_seas(floater, assert_same, features):
 
 @pytest.mark.parametrize("name", ["oc4_deepcwind", "mit_tlp"])
 @pytest.mark.parametrize("features", ["waves", "parked+current"])
-@pytest.mark.extended
 def test_among_other_winds_and_currents(floater, assert_same, name, features):
     deck, case = floater(name), load_case(features)
     others = (
@@ -41,7 +33,6 @@ def test_among_other_winds_and_currents(floater, assert_same, name, features):
     assert_same(deck.run(case, *others), deck.run(case))
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("features", ["parked", "operating"])
 def test_among_operating_cases(floater, assert_same, features):
     deck, case = floater(), load_case(features)

@@ -7,24 +7,23 @@ from floaters import FEATURES, FLOATERS, VALIDATION, load_case
 
 import fowtio
 
+pytestmark = pytest.mark.extended
+
 PAIRED = ["current", "parked", "operating", "spreading", "qtf", "dynamic_mooring"]
 PAIRS = [pair for pair in combinations(PAIRED, 2) if pair != ("parked", "operating")]
 WITH_WIND = "current+parked", "operating+dynamic_mooring"
 
 
 def matrix():
-    """Yield all pairs on all floaters. The inexpensive ones of OC4 run by default.
+    """Yield all pairs on all floaters.
 
-    On the other floaters, continuous integration has the pairs without wind and two with wind.
+    On floaters other than OC4, continuous integration has the pairs without wind and two with wind.
     """
     for name in FLOATERS:
         for pair in PAIRS:
             features = "+".join(pair)
-            expensive = "operating" in pair or features == "spreading+qtf"
-            marks = [pytest.mark.extended] if expensive or name != "oc4_deepcwind" else []
             windy = {"parked", "operating"} & set(pair) and features not in WITH_WIND
-            if windy and name != "oc4_deepcwind":
-                marks = [pytest.mark.slow]
+            marks = [pytest.mark.slow] if windy and name != "oc4_deepcwind" else []
             if name == "iti_barge":  # it has no members for a QTF, so it takes the file of OC4
                 features = features.replace("qtf", "qtf_file")
             yield pytest.param(name, features, marks=marks)
@@ -37,7 +36,6 @@ def test_every_bundled_floater_is_listed():
 
 
 @pytest.mark.parametrize(("name", "features"), list(matrix()))
-@pytest.mark.extended
 def test_pair_converges(floater, name, features):
     """`Floater.run` raises for a failed iteration, an error alert or a non-finite result."""
     case = load_case(features)
@@ -46,7 +44,6 @@ def test_pair_converges(floater, name, features):
     assert (floater(name).run(case)["std"].filter(like="Ptfm") > 0).all()
 
 
-@pytest.mark.extended
 @pytest.mark.xfail(
     strict=True,
     raises=fowtio.ModelError,
@@ -57,7 +54,6 @@ def test_barge_above_rated_wind_speed(floater):
 
 
 @pytest.mark.parametrize("feature", [name for name in FEATURES if name != "waves"])
-@pytest.mark.extended
 def test_feature_has_an_effect(floater, feature):
     """A feature that was ignored would pass every other test. 2 % is ten times their tolerance."""
     deck = floater()
@@ -67,7 +63,6 @@ def test_feature_has_an_effect(floater, feature):
 
 @pytest.mark.parametrize("drag", ["relative", "third_order"])
 @pytest.mark.parametrize("features", ["waves", "qtf"])
-@pytest.mark.extended
 def test_vanishing_current(floater, assert_same, features, drag):
     deck, case = floater(), load_case(features, DragModel=drag)
     assert_same(deck.run(case | {"Current": 1e-6}), deck.run(case))

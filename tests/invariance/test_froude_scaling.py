@@ -12,6 +12,8 @@ from floaters import STATISTICS, load_case
 
 import fowtio
 
+pytestmark = pytest.mark.extended
+
 # Inputs by the exponent of the length scale
 VALUES = {
     "main.fst": {1: "WtrDpth"},
@@ -86,7 +88,7 @@ def scaled_statistics(statistics, scale):
     return out
 
 
-@pytest.mark.parametrize("scale", [0.02, pytest.param(2.0, marks=pytest.mark.extended)])
+@pytest.mark.parametrize("scale", [0.02, 2.0])
 @pytest.mark.parametrize("name", CASES)
 def test_froude_scaling(floater, assert_same, name, scale):
     deck, case = wave_only(floater()), CASES[name]
@@ -109,7 +111,6 @@ def test_a_basin_model_has_the_warnings_of_the_prototype(floater):
     assert [alert.code for alert in found] == expected, [alert.message for alert in found]
 
 
-@pytest.mark.extended
 def test_validation_at_model_scale(floater, oc4_folder):
     """OpenFAST's record scaled to 1:50 gives the same errors, within the 1 % of the grids."""
 
@@ -134,7 +135,6 @@ def test_validation_at_model_scale(floater, oc4_folder):
     assert errors(0.02) == pytest.approx(expected, abs=0.01)
 
 
-@pytest.mark.extended
 def test_the_state_space_of_a_basin_model(floater):
     deck = wave_only(floater())
     scale_deck(deck, 0.02)

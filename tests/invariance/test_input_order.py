@@ -4,6 +4,8 @@ import pandas as pd
 import pytest
 from floaters import load_case, renumber_lines
 
+pytestmark = pytest.mark.extended
+
 LINE_MODELS = pytest.mark.parametrize("lines", ["quasi_static", "dynamic"])
 LAYOUTS = pytest.mark.parametrize("layout", ["plain", "clump_weight"])
 
@@ -43,7 +45,6 @@ def test_order_of_map_lines(floater, assert_same, lines):
 
 @LINE_MODELS
 @LAYOUTS
-@pytest.mark.extended
 def test_order_of_moordyn_lines(floater, assert_same, layout, lines):
     deck, case = with_moordyn(floater(), layout), load_case("parked", LineDynamics=lines)
     expected = renumber_lines(deck.run(case), reverse_lines(deck, "MoorDyn.dat"))
@@ -54,7 +55,6 @@ def test_order_of_moordyn_lines(floater, assert_same, layout, lines):
 @pytest.mark.parametrize(
     ("layout", "line"), [("plain", 2), ("clump_weight", 2), ("clump_weight", 4)]
 )
-@pytest.mark.extended
 def test_order_of_line_ends(floater, assert_same, layout, line, lines):
     deck, case = with_moordyn(floater(), layout), load_case("parked", LineDynamics=lines)
     expected, ends = deck.run(case), ["AttachA", "AttachB"]

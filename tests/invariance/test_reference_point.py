@@ -8,6 +8,8 @@ from floaters import STATISTICS, load_case
 from scipy.optimize import brentq
 from scipy.spatial.transform import Rotation
 
+pytestmark = pytest.mark.extended
+
 DEPTH, GRAVITY = 200.0, 9.80665
 VOLUME = 13917.0  # m³, PtfmVol0 of OC4, whose WAMITULEN is 1 m
 
@@ -69,7 +71,6 @@ def move_hydrodynamic_reference(deck, point, body_model):
     ids=["below", "off_axis", "local_phase"],
 )
 @pytest.mark.parametrize("drift", ["none", "full"])
-@pytest.mark.extended
 def test_hydrodyn_reference_point(floater, assert_same, drift, point, body_model):
     deck, case = floater(), load_case("parked+current", WaveDrift=drift)
     (deck.folder / "second_order.12d").rename(deck.folder / "hydro/oc4.12d")

@@ -4,6 +4,8 @@ import numpy as np
 import pytest
 from floaters import STATISTICS, load_case, renumber_lines, reverse_signs
 
+pytestmark = pytest.mark.extended
+
 # The x and y components of vectors. Nacelle and rotor channels rotate with the wind.
 VECTORS = [
     ("PtfmSurge", "PtfmSway"),
@@ -43,9 +45,7 @@ def vector_invariants(statistics, degrees=0):
     return out
 
 
-@pytest.mark.parametrize(
-    "features", [*WITHOUT_WIND, "parked", pytest.param("operating", marks=pytest.mark.extended)]
-)
+@pytest.mark.parametrize("features", [*WITHOUT_WIND, "parked", "operating"])
 def test_third_of_a_turn(floater, assert_same, features):
     """OC4 has three-fold symmetry."""
     deck, case = floater(), BREEZE | load_case(features)
@@ -58,10 +58,9 @@ def test_third_of_a_turn(floater, assert_same, features):
     [
         ("parked+current+dynamic_mooring", "iti_barge"),
         ("parked+current+dynamic_mooring", "mit_tlp"),
-        pytest.param("operating", "mit_tlp", marks=pytest.mark.extended),
+        ("operating", "mit_tlp"),
     ],
 )
-@pytest.mark.extended
 def test_quarter_turn(floater, assert_same, name, features):
     """With four-fold symmetry, x becomes y and y becomes -x, including DEL and extremes."""
     deck, case = floater(name), load_case(features)
@@ -72,7 +71,6 @@ def test_quarter_turn(floater, assert_same, name, features):
 
 
 @pytest.mark.parametrize("degrees", [-150, 45, 180])
-@pytest.mark.extended
 def test_spar_rotated_with_its_moorings(floater, assert_same, degrees):
     """The hull is axisymmetric, so any angle is a symmetry."""
     deck, case = floater("oc3_spar"), load_case("parked+current+dynamic_mooring")
@@ -103,7 +101,6 @@ MIRRORED_LINES = {
     [("oc4_deepcwind", features) for features in WITHOUT_WIND]
     + [(name, "current+spreading+dynamic_mooring") for name in MIRRORED_LINES],
 )
-@pytest.mark.extended
 def test_mirroring(floater, assert_same, name, features):
     """The mirror plane is y = 0. There is no wind, because a rotor is not its own mirror image."""
     deck, case = floater(name), load_case(features)

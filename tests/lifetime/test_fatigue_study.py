@@ -31,6 +31,8 @@ from model.loads.sn_curves import sn_curve
 from model.metocean.bins import binned_states
 from model.metocean.joint_distribution import sample
 
+pytestmark = pytest.mark.extended
+
 SITE = load_site("sardinia")
 
 
@@ -182,7 +184,6 @@ def test_extreme_turbulence_shakes_more(case):
     assert both.statistics.std[0, k] > 1.2 * both.statistics.std[1, k]
 
 
-@pytest.mark.extended
 def test_the_search_on_the_contour_is_worse_than_its_crest(case):
     found = find_worst_state(case, SITE, 50.0, "TwrBsMyt", around=12, refinements=1)
     crests = site_isolines(SITE, 50.0, found.by_speed[:, 0])
@@ -311,7 +312,6 @@ def test_tower_sections_that_cannot_be_are_refused(diameter, wall, words):
         tower_section(diameter, wall)
 
 
-@pytest.mark.extended
 def test_the_command_writes_report_workbook_and_json(oc4_folder, tmp_path):
     arguments = [
         "loads",
@@ -321,6 +321,7 @@ def test_the_command_writes_report_workbook_and_json(oc4_folder, tmp_path):
         "--life",
         "20",
         "--json",
+        "--images",
         "-o",
         str(tmp_path),
     ]

@@ -20,6 +20,8 @@ from fowtio.lifetime.hindcast import results
 from fowtio.lifetime.hindcast.extremes import Tails, contour_cases
 from fowtio.lifetime.hindcast.record import Hindcast
 
+pytestmark = pytest.mark.extended
+
 
 def record(rows):
     rng = np.random.default_rng(1)
@@ -110,7 +112,6 @@ def evaluated(oc4_folder, tmp_path_factory):
         return invoke("loads", oc4_folder / "oc4.fowt", "--cases", folder / "record.csv", *options)
 
 
-@pytest.mark.extended
 def test_the_damage_and_the_extremes_belong_to_the_rows_that_cause_them(evaluated):
     found = evaluated["hindcast"]
     assert (found["rows"], evaluated["states"], len(evaluated["verdicts"])) == (8, 8, 4)
@@ -135,7 +136,6 @@ def test_the_damage_and_the_extremes_belong_to_the_rows_that_cause_them(evaluate
     assert found["limits"]["NcIMUTAxys"]["time"] == pytest.approx(0)
 
 
-@pytest.mark.extended
 def test_the_handed_over_study_gives_the_lifetime_dels_and_the_input_of_openfast(
     evaluated, tmp_path
 ):

@@ -18,6 +18,8 @@ from fowtio.lifetime.moorings.strength import line_strengths
 from model.loads.fatigue import SECONDS_PER_YEAR
 from model.mooring.network import subsystem
 
+pytestmark = pytest.mark.extended
+
 VALIDATION = Path(__file__).parents[2] / "validation"
 SEA = SeaState(significant_height=6.0, peak_period=11.0)
 SEVERE = LoadCase(name="severe", wind_speed=11.0, turbulence="B", sea=SEA, hours=8760, safety=1.35)
@@ -161,7 +163,6 @@ def test_a_rope_without_a_curve_has_no_fatigue_verdict(model):
     assert any("no fatigue verdict: no curve" in alert.message for alert in found.alerts)
 
 
-@pytest.mark.extended
 def test_a_broken_line_agrees_with_moorpy(oc4_folder):
     """Within the 2 % of the requirement, 780 and 290 m away and turned by -17° and 20°."""
     pytest.importorskip("moorpy")
@@ -193,6 +194,7 @@ def test_the_command_checks_broken_lines(cli, oc4_folder, tmp_path):
         "--als-factors",
         "1",
         "1.25",
+        "--images",
         "-o",
         tmp_path / "out",
     )

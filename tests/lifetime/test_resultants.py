@@ -24,6 +24,8 @@ from model.loads.resultants import BASE_MOMENT, COMPONENTS, OFFSET
 from model.loads.rotating import RotatingLoads
 from model.loads.statistics import stack, statistics
 
+pytestmark = pytest.mark.extended
+
 
 def weather(degrees):
     """Wind in a direction, with waves misaligned by 30 degrees."""

@@ -73,7 +73,9 @@ def test_a_record_of_two_quantities_gives_contours_in_their_plane(record, tmp_pa
     path = tmp_path / "waves.csv"
     frame.to_csv(path, index=False)
     # a quarter of a year: few enough draws for a test
-    result = run("contour", path, "--return-period", 0.25, "--json", "-o", tmp_path / "out")
+    result = run(
+        "contour", path, "--return-period", 0.25, "--json", "--images", "-o", tmp_path / "out"
+    )
     assert result.exit_code == 0, result.output
     document = json.loads(result.stdout)
     assert document["variables"] == ["significant_height", "peak_period"]
@@ -112,6 +114,7 @@ def test_a_record_is_fitted_reported_and_kept(record, tmp_path):
         370,
         "--wind",
         "two_parameter",
+        "--images",
         "-o",
         out,
         "--json",
@@ -262,7 +265,8 @@ def test_the_cost_command(name, cheapest, dearest, tmp_path):
     assert document["ranking"][-1] == dearest
     for design in document["designs"]:
         assert design["cost"] == pytest.approx(sum(i["cost"] for i in design["items"].values()))
-    assert {"cost.html", "cost.xlsx", "cost.png"} <= {p.name for p in tmp_path.rglob("*")}
+    assert {"cost.html", "cost.xlsx"} <= {p.name for p in tmp_path.rglob("*")}
+    assert '<figure id="cost"' in (tmp_path / "cost.html").read_text(encoding="utf-8")
 
 
 def test_prices_of_a_cost_file_are_inputs_and_its_problems_are_reported(tmp_path):

@@ -23,6 +23,8 @@ from fowtio.parallel import workers
 from fowtio.progress import sent_to
 from model.values import fingerprint
 
+pytestmark = pytest.mark.extended
+
 SETTINGS = fowtio.Settings(del_method="dirlik")
 
 
@@ -136,7 +138,6 @@ def test_the_command_reports_a_failed_row_with_its_probability(oc4_folder, tmp_p
     assert not (out / "unfinished").exists()
 
 
-@pytest.mark.extended
 def test_a_run_that_is_killed_continues_with_other_processes(oc4_folder, tmp_path):
     path = tmp_path / "cases.csv"
     path.write_text("U,Hs,Tp,Hours,Current\n" + "".join(f"0,2,9,9,0.{k}\n" for k in range(6)))

@@ -90,7 +90,9 @@ def test_all_bad_files_are_reported_at_once(cli, oc4_folder, tmp_path):
 
 @pytest.mark.extended
 def test_modes_draws_the_diagram(cli, oc4_folder, tmp_path):
-    done = cli("modes", oc4_folder / "oc4.fowt", "--wind-speeds", "0,8:14:6", "-o", tmp_path)
+    done = cli(
+        "modes", oc4_folder / "oc4.fowt", "--wind-speeds", "0,8:14:6", "-o", tmp_path, "--images"
+    )
     assert done.code == 0
     figure = (tmp_path / "figures/campbell.svg").read_text()
     assert all(text in figure for text in ("1P", "3P", "6P", "Tower fore-aft 1", "Damping ratio"))

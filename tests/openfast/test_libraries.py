@@ -21,6 +21,8 @@ from fowtio.study.case import load
 from fowtio.validation.openfast.controller import compile_baseline
 from fowtio.validation.openfast.runs import Plan, find_program, write_runs
 
+pytestmark = pytest.mark.extended
+
 needs_rosco = pytest.mark.skipif(installed_rosco() is None, reason="ROSCO is not installed")
 
 
@@ -137,14 +139,12 @@ def test_the_baseline_controller_has_the_published_values(deck, library):
     assert after - before == pytest.approx((0.01882681 + 0.1 * 0.008068634) / 2, rel=1e-4)
 
 
-@pytest.mark.extended
 @needs_rosco
 @pytest.mark.parametrize("turbine", ["oc4_deepcwind", "dtu10mw", "iea15mw", "iea22mw"])
 def test_rosco_reads_the_bundled_controllers(turbine):
     pitches_at_overspeed(case_folder(turbine) / "input" / "DISCON.IN")
 
 
-@pytest.mark.extended
 @needs_rosco
 def test_rosco_reads_an_early_file_with_its_optional_modes(deck):
     new = ("ConstPower", "Notch", "WECorner", "VSRefSpd", "TD_Mode", "Fl_Mode")

@@ -16,6 +16,8 @@ from model.design.space import DesignSpace, DesignVariable
 from model.environment.current import Current
 from model.environment.sea import SeaState
 
+pytestmark = pytest.mark.extended
+
 DESIGNS = np.array(
     [
         [14.0, 39.0, 22.5, 837.6, 830.0],
@@ -84,7 +86,6 @@ def model():
         pytest.param("barge", {}, marks=pytest.mark.slow),
     ],
 )
-@pytest.mark.extended
 def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, changes):
     model = design_model(name, **changes)
     designs = DESIGNS + [0, 0, 0, 0, 40 * (name == "sardinia")]

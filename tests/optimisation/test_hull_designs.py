@@ -22,6 +22,8 @@ from fowtio.study.hull import changed_hull, hull_dimensions, read_hull
 from model.design.quantities import Constraint, Evaluation
 from model.design.space import DesignSpace, DesignVariable
 
+pytestmark = pytest.mark.extended
+
 SITES = case_folder("sites")
 
 

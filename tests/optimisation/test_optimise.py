@@ -25,6 +25,8 @@ from model.design.quantities import Evaluation
 from model.design.space import DesignSpace, DesignVariable
 from model.metocean.joint_distribution import variable_to_normal
 
+pytestmark = pytest.mark.extended
+
 SITES = Path(__file__).resolve().parents[2] / "validation" / "sites"
 FEW = (FrequencyBand(low=0.003, high=0.07, count=24), FrequencyBand(low=0.08, high=0.6, count=16))
 
@@ -246,7 +248,6 @@ def test_stages_build_on_each_other(run_once):
     assert cost == result.reference.value("cost")
 
 
-@pytest.mark.extended
 def test_a_stopped_run_goes_on_to_the_same_result(run_once, tuscany, tmp_path, monkeypatch):
     _, whole = run_once
     saves = []
@@ -279,7 +280,6 @@ def test_a_stopped_run_goes_on_to_the_same_result(run_once, tuscany, tmp_path, m
             )
 
 
-@pytest.mark.extended
 def test_a_finished_run_repeats_itself(tuscany, tmp_path):
     """The history then holds the neighbours of the front too, which the search itself has not seen:
     they must not change its picks.
@@ -302,7 +302,6 @@ def test_a_history_of_another_study_is_refused(run_once, tuscany):
         optimise_study(other, folder)
 
 
-@pytest.mark.extended
 def test_a_full_disk_leaves_the_history_whole(run_once, tuscany, tmp_path, monkeypatch):
     written_whole = history.write_dataset
     calls = []
@@ -329,7 +328,6 @@ def assert_workers_change_nothing(study, mapper):
     assert np.array_equal(here, there)
 
 
-@pytest.mark.extended
 def test_processes_change_nothing_to_the_bit(tuscany):
     with workers(2) as mapper:
         assert_workers_change_nothing(tuscany, mapper)
@@ -347,7 +345,6 @@ def test_a_dask_cluster_gives_the_same_to_the_bit(tuscany):
         assert_workers_change_nothing(tuscany, mapper)
 
 
-@pytest.mark.extended
 def test_a_cluster_that_is_not_there_is_said():
     pytest.importorskip("dask.distributed")
     with (
@@ -399,7 +396,6 @@ def test_a_line_that_is_not_varied_keeps_the_stiffness_of_the_reference():
 # --- against the source thesis --------------------------------------------------------------------
 
 
-@pytest.mark.extended
 def test_published_designs_of_both_sites():
     """Mean pitch and cost of tables 31 to 38: pitch depends on thrust, hydrostatics and ballast,
     cost on inferred walls.

@@ -25,6 +25,8 @@ from fowtio.study.optimisation import FrequencyBand, Published, load_optimisatio
 from model.design.quantities import QUANTITIES, Constraint, split_name
 from model.design.space import DIMENSIONS, DesignVariable
 
+pytestmark = pytest.mark.extended
+
 # the report is under test, not the physics
 COARSE = (FrequencyBand(low=0.004, high=0.4, count=50),)
 
@@ -94,7 +96,9 @@ def grid_result():
 
 
 def test_report_workbook_and_figures_appear(result, findings, tmp_path):
-    files = write_document(optimisation_document(result, findings), tmp_path / "out").files
+    files = write_document(
+        optimisation_document(result, findings), tmp_path / "out", images=True
+    ).files
     assert all(f.is_file() and f.stat().st_size > 0 for f in files)
     stems = {f.stem for f in files if f.suffix == ".png"}
     for stage in result.stages:
@@ -354,7 +358,9 @@ def test_cost_items_sum_to_the_cost(result, findings):
 
 def test_every_design_of_a_small_space_without_publication(grid_result, tmp_path, capsys):
     findings = findings_of(grid_result)
-    files = write_document(optimisation_document(grid_result, findings), tmp_path / "out").files
+    files = write_document(
+        optimisation_document(grid_result, findings), tmp_path / "out", images=True
+    ).files
     stems = {f.stem for f in files if f.suffix == ".png"}
     assert stems == {
         "evolution_search",
@@ -418,7 +424,7 @@ def test_two_objectives_alone_without_picks(tmp_path):
         replace(study, stages=(pair,), published=(), constraints=study.constraints[:1])
     )
     files = write_document(
-        optimisation_document(result, findings_of(result)), tmp_path / "out"
+        optimisation_document(result, findings_of(result)), tmp_path / "out", images=True
     ).files
     assert {"pareto_pareto", "parallel_pareto"} <= {f.stem for f in files}
     table = tables.front_table(result, "pareto", picked=True)

@@ -106,8 +106,9 @@ def test_modal_forces_are_the_virtual_work_on_a_prebent_blade(level):
     assert found == pytest.approx(work, abs=EXACT)
 
 
-def test_rotational_sampling_gives_the_covariance_of_the_blade_forces(model):
+def test_rotational_sampling_gives_the_covariance_of_the_blade_forces(model, monkeypatch):
     """The reference sums over all pairs of elements of three blades that turn through the field."""
+    monkeypatch.setattr(module, "AZIMUTHS", 24)  # the reference has no finer azimuths than these
     wind, air = WindState(mean_speed=12.0, hub_height=90.0, turbulence_class="B"), airflow(model)
     unskewed = replace(air.aerodynamics, wake=replace(air.aerodynamics.wake, skew_factor=0.0))
     turbine = turning(model.structure, air=replace(air, aerodynamics=unskewed), blade_pitch=0.1)

@@ -3,6 +3,7 @@
 import numpy as np
 import pytest
 
+from model.aero.dynamic_inflow import DynamicInflow
 from model.rotor.time_step import Table, Wake, equivalent_wind
 
 RADIUS, STEP, WIND = 89.2, 0.05, 16.0
@@ -46,3 +47,13 @@ def test_heavily_loaded_wake_returns_to_equilibrium():
     state = np.array([0.5, 0.0, 2.0, 2.0, 2.0])[:, None].copy()
     found = [equivalent_wind(wake, 0.5, state, np.array([4.0]))[0] for _ in range(200)]
     assert found[-2:] == pytest.approx([4.0, 4.0], rel=1e-6)  # after 20 time constants
+
+
+@pytest.mark.parametrize(("induction", "slow"), [(0.0, 6.93), (0.3, 11.36), (0.7, 19.8)])
+def test_the_delay_of_the_wake_is_that_of_aerodyn(induction, slow):
+    """τ1 by hand from AeroDyn's theory for DBEMT (R = 63 m, U = 10 m/s, induction at most 0.5).
+
+    A slow change is late by 0.4 τ1 + τ2, where τ2 is 0.39 τ1 at the root and 0.13 τ1 at the tip.
+    """
+    response = DynamicInflow().response(np.array([1e-4]), np.array([0.0, 63.0]), induction, 10.0)
+    assert -np.angle(response[0]) / 1e-4 == pytest.approx([0.79 * slow, 0.53 * slow], rel=1e-3)

@@ -332,3 +332,15 @@ def test_unknown_names_are_refused_with_the_known_ones():
         SNCurve(name="half", slope=3.0, intercept=12.0, second_slope=5.0)
     with pytest.raises(ValueError, match="must be positive"):
         SNCurve(name="flat", slope=0.0, intercept=12.0)
+
+
+@pytest.mark.parametrize("slope", [0.5, 1.0, 2.0])
+def test_dirlik_s_ranges_add_up_to_the_total_variation(slope):
+    """Every cycle rises once, so the ranges per second are half the mean speed, √(2π m2).
+
+    Dirlik's Q provides for this. He rounded √(π/2) to 1.25, which leaves 0.1 %.
+    """
+    omega = np.linspace(0.05, 6.0, 2000)
+    moments = stress_moments(omega**-slope, omega)
+    total = damage_equivalent_load(range_distribution(moments), 1.0)
+    assert total == pytest.approx(np.sqrt(2 * np.pi * moments[2]), rel=1e-3)

@@ -14,7 +14,7 @@ def test_a_rectified_narrow_band_has_the_cycles_above_its_threshold(threshold):
     omega = np.linspace(0.9, 1.1, 41)
     tension = np.maximum(LEVELS - threshold, 0.0)
     spectrum, rate = np.full(41, 5.0), 1 / (2 * np.pi)
-    factor = kink_range_factor(tension, spectrum, omega, rate=rate, shape=(0, 0), exponent=4.0)
+    factor = kink_range_factor(tension, spectrum, omega, rate=rate, shape=(0, 0), exponent=4)
 
     def moment(a):
         return np.clip(a - threshold, 0, 2 * a) ** 4 * a * np.exp(-(a**2) / 2)

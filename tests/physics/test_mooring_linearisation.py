@@ -5,6 +5,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+import fowtio
 from model.dynamics.excitation import calm, input_spectra
 from model.environment.sea import SeaState
 from model.mooring.quasi_static import QuasiStaticMooring
@@ -78,3 +79,25 @@ def test_the_response_is_that_of_the_averaged_moorings(oc4, oc4_omega):
     stiffness = response.stiffness_at(np.array([0]))[0].real
     rest = response.constant.impedance(response.excitation.omega)[0].real
     assert stiffness[0, 0] - rest[0, 0] == pytest.approx(response.restoring.stiffness[0, 0])
+
+
+def test_the_curvature_of_a_tension_is_that_of_the_catenary(oc4):
+    """An inextensible line on the seabed spans x = L - h √(1 + 2a/h) + a acosh(1 + h/a), a = H / w.
+
+    Its tension is H + w h, so d²T/dx² = -w x'' / x'³. The floater's heave and pitch follow the pull
+    of the lines, which changes this by 3 %.
+    """
+    stiff = oc4.model.with_value("mooring.axial_stiffness", 1e13).with_value(
+        "mooring.seabed_friction", 0.0
+    )
+    point = fowtio.analyse(stiff, oc4.cases[:1])[0].point
+    lines, rest = point.system.mooring, point.mean.mooring
+    weight = (
+        lines.gravity * (lines.mass_per_length - lines.density * np.pi / 4 * lines.diameter**2)
+    )[1]
+    height = (rest.fairlead_tension - rest.fairlead_horizontal)[1] / weight
+    a = rest.fairlead_horizontal[1] / weight + np.array([-1.0, 0.0, 1.0])
+    span = a * np.arccosh(1 + height / a) - height * np.sqrt(1 + 2 * a / height)
+    expected = -weight * np.diff(span, 2)[0] / ((span[2] - span[0]) / 2) ** 3
+    curvature = point.outputs.curvature[point.outputs.names.index("T[2]")]
+    assert curvature[0, 0] == pytest.approx(expected, rel=0.05)

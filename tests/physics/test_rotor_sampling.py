@@ -35,10 +35,10 @@ def test_weights_undo_the_preference_for_large_excursions():
         wind_spectrum=wind,
         turbulence_spectra=np.stack([wind] * 3),
     )
-    groups = random_records(spectra, 1024, seed=0)
-    series = fourier.series(np.hstack([g.wind for g in groups]), STEPS)
-    weights, variance = np.hstack([g.weights for g in groups]) / 8, np.trapezoid(wind, omega)
-    fourth = 3 * variance**2 - 1.5 * np.sum((np.abs(groups[0].wind[1:, 0]) ** 2 / 2) ** 2)
+    records = random_records(spectra, 1024, seed=0)
+    series = fourier.series(records.wind, STEPS)
+    weights, variance = records.weights, np.trapezoid(wind, omega)
+    fourth = 3 * variance**2 - 1.5 * np.sum((np.abs(records.wind[1:, 0]) ** 2 / 2) ** 2)
     assert np.mean(series**2 @ weights) == pytest.approx(variance, rel=1e-3)  # quadrature
     # Plain sampling of 512 pairs has a standard error of 3 %; stratification must halve it.
     assert np.mean(series**4 @ weights) == pytest.approx(fourth, rel=0.015)

@@ -21,6 +21,8 @@ from fowtio.scorecard import draw, references, report, score, simulate
 from fowtio.study.case import STUDY_FILE, load
 from fowtio.study.writing import form_text
 
+pytestmark = pytest.mark.extended
+
 ROOT = Path(__file__).parents[2]
 FOLDER = ROOT / report.FOLDER
 REFERENCE = {"mean": -8.0, "std": 2.0, "del": 4.0, "maximum": 0.0, "minimum": -16.0}
@@ -155,7 +157,6 @@ def test_the_documentation_has_the_figures_of_the_baseline():
         assert (ROOT / name).read_text(encoding="utf-8") == text, "run make scorecard ACCEPT=1"
 
 
-@pytest.mark.extended
 def test_the_command_reports_a_channel_that_became_worse(tmp_path):
     baseline = score.read_scores(ROOT / report.BASELINE).filter(like="spar_5mw", axis=0)
     baseline.loc[("spar_5mw/high", "NcIMUTAys"), "del_error"] = 0.0
@@ -174,7 +175,6 @@ def test_the_command_reports_a_channel_that_became_worse(tmp_path):
     assert score.read_scores(tmp_path / "out/scorecard.csv").index.equals(baseline.index)
 
 
-@pytest.mark.extended
 @pytest.mark.skipif(shutil.which("openfast") is None, reason="OpenFAST is not installed")
 def test_a_reference_is_made_with_openfast(tmp_path, monkeypatch):
     """Heave of the barge without wind or drag is linear, so σ must agree without the interval."""
@@ -210,6 +210,5 @@ def test_the_alert_of_an_idling_rotor_at_rest_agrees_with_openfast(floater):
 
 
 @pytest.mark.parametrize(("name", "expected"), [("low", True), ("high", False)])
-@pytest.mark.extended
 def test_the_turbulent_wake_state_is_reported_at_low_wind_speed(name, expected):
     assert ("turbulent_wake" in alert_codes("semi_22mw", name)[0]) == expected

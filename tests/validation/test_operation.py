@@ -19,6 +19,8 @@ from fowtio.validation.reference.rotor_wind import (
     recorded_rotor_wind,
 )
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture(scope="module")
 def recorded(oc4_folder):

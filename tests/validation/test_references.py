@@ -19,6 +19,8 @@ from fowtio.validation.reference.records import reference_records
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation, validate_study
 
+pytestmark = pytest.mark.extended
+
 STUDY = """--- FOWTIO STUDY FILE ---
 Model test
 "{deck}" Deck
@@ -198,7 +200,6 @@ def test_the_hub_wind_is_that_along_the_wind_direction(results, frame):
     assert "Wind1VelY" in alone.findings[-1].text
 
 
-@pytest.mark.extended
 @pytest.mark.reference
 @pytest.mark.skipif("FOWTIO_EXTERNAL" not in os.environ, reason="FOWTIO_EXTERNAL is not set")
 def test_the_documented_basin_study(tmp_path):

@@ -15,6 +15,8 @@ from fowtio.study.references import Reference
 from model.environment.sea import wave_spectrum
 from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
 
+pytestmark = pytest.mark.extended
+
 STEP, COUNT = 0.5, 8000
 CHANNELS = {"PtfmSurge": "m", "PtfmHeave": "m", "PtfmPitch": "rad"}
 
@@ -68,7 +70,6 @@ def test_a_storm_is_compared_with_quadratic_drag(storm):
         assert channel.rao_error < 0.1
 
 
-@pytest.mark.extended
 def test_a_parked_turbine_keeps_its_wind_load(oc4):
     """Records of the model itself, in which the rotor has no thrust: the tower's drag moves it."""
     operating = next(s for s in oc4.cases if s.name == "operating")

@@ -19,6 +19,8 @@ from fowtio.validation.figures import _rao_result
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture(scope="module")
 def wind(oc4):
@@ -137,7 +139,7 @@ def written(oc4, oc4_validation, wind, steady, decays, tmp_path_factory):
     study = StudyValidation(
         assembly=oc4, comparisons=(oc4_validation, wind, steady), decays=tuple(decays)
     )
-    return folder, write_document(validation_document(study), folder).files
+    return folder, write_document(validation_document(study), folder, images=True).files
 
 
 def test_report_is_one_page_with_everything(written):

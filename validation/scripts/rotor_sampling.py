@@ -22,6 +22,7 @@ import numpy as np
 import fowtio
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.rotor_simulation import RotorSimulator
+from fowtio.analysis.turbine.controlled import FEWEST_RECORDS
 from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 
@@ -59,14 +60,14 @@ def compare(result: LoadCaseResult, other: LoadCaseResult) -> str:
 if __name__ == "__main__":
     for floater in [word for word in sys.argv[1:] if word != "--seas"] or STUDIES:
         study = fowtio.load(STUDIES[floater])
-        model, settings = fowtio.build(study), study.settings
+        model, settings = fowtio.build(study), replace(study.settings, standard_errors=True)
         cases = [load_case(*row) for row in (SEAS if "--seas" in sys.argv else WINDS)]
         default = fowtio.analyse(model, cases, settings)
         if "--seas" in sys.argv:
             with patch.object(RotorSimulator, "reference_sea", return_value=None):
                 others = {"own sea": fowtio.analyse(model, cases, settings)}
         else:
-            changes = {"seed": {"seed": 1}, "4 times": {"realisations": 4 * settings.realisations}}
+            changes = {"seed": {"seed": 1}, "4 times": {"realisations": 4 * FEWEST_RECORDS}}
             others = {
                 label: fowtio.analyse(model, cases, replace(settings, **change))
                 for label, change in changes.items()

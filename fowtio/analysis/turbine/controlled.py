@@ -41,6 +41,7 @@ from model.rotor.closed_loop import (
     RotorInWind,
     identify,
     linear_rotor,
+    relative_std_error,
     rotor_statistics,
     sample_at_rest,
 )
@@ -50,6 +51,9 @@ from model.rotor.response import ROTOR_SIGNALS, RotorResponse, turbine_with_sign
 from model.rotor.simulation import ControlledRotor
 from model.rotor.tangent import MeanController
 
+# With half as many, σ of surge scatters by 2 %, because so few records cannot be balanced.
+FEWEST_RECORDS = 256
+MOST_RECORDS = 2048
 _WIND_FACTORS = np.linspace(0.4, 1.3, 46)  # the lowest is that of a yaw error of about 60°
 _SAME_ROTOR_SPEED = 0.03  # below rated wind speed, it changes the thrust by as much
 _WIND_CONDITIONS = 128  # kept in memory; a table of design load cases has about 50
@@ -182,22 +186,34 @@ def _rigid_performance(model: Model) -> RotorPerformance:
 
 def _at_fixed_hub(
     in_wind: RotorInWind, spectra: Excitation, settings: Settings
-) -> tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray]:
-    """Return the response, and the means, standard deviations and mean errors of the signals.
+) -> tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
+    """Return the response, the means and standard deviations of the signals, and their errors.
 
-    With the hub at rest, they depend on the floater through its heel only.
+    These are `ControlledPoint.mean_errors` and the `relative_std_error`. With the hub at rest, all
+    depend on the floater through its heel only.
     """
-    count, seed = settings.realisations, settings.seed
+    count, seed = settings.realisations or FEWEST_RECORDS, settings.seed
 
-    def simulate() -> tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray]:
-        groups = in_wind.records(spectra, count, seed)
-        samples = [sample_at_rest(in_wind, records) for records in groups]
-        signals = rotor_statistics(samples)
-        errors = np.array([s.mean - signals.mean for s in samples]) / np.sqrt(len(samples) - 1)
-        return identify(samples), signals.mean, signals.std, errors
+    def simulate() -> tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
+        sample = sample_at_rest(in_wind, in_wind.records(spectra, count, seed))
+        signals = rotor_statistics(sample)
+        errors = (sample.means - signals.mean) / np.sqrt(len(sample.means) - 1)
+        return identify(sample), signals.mean, signals.std, errors, relative_std_error(sample)
 
     key = content_key(in_wind, spectra, count, seed)
     return stored("fixed_hub", key, simulate, _WIND_CONDITIONS)
+
+
+def _needed_records(std_error: np.ndarray, settings: Settings) -> int:
+    """Return the number of records for the tolerance, given the errors (k,) of `FEWEST_RECORDS`.
+
+    Rotor speed and thrust decide. The other signals can rest at a limit nearly all the time, and
+    their small standard deviations then matter little.
+    """
+    error = std_error[np.isin(ROTOR_SIGNALS, ("rotor_speed", "rotor_thrust"))].max()
+    # Powers of two let similar designs and load cases share their records.
+    doublings = np.ceil(2 * np.log2(max(error / settings.sampling_tolerance, 1.0)))
+    return settings.realisations or int(min(FEWEST_RECORDS * 2**doublings, MOST_RECORDS))
 
 
 class _ClosedLoop:
@@ -328,9 +344,11 @@ class _ClosedLoop:
         )
         if self.spectra is None:
             means, response = linear_rotor(in_wind, WIND_FREQUENCIES / self.rotor.time_scale)
-            std, errors = np.zeros_like(means), np.zeros((1, len(means)))
+            std = std_error = np.zeros_like(means)
+            errors = np.zeros((1, len(means)))
         else:
-            response, means, std, errors = _at_fixed_hub(in_wind, self.spectra, self.settings)
+            estimates = _at_fixed_hub(in_wind, self.spectra, self.settings)
+            response, means, std, errors, std_error = estimates
         if not np.isfinite(means).all():
             raise ModelError(
                 f"the closed-loop simulation diverges at {self.speed:g} m/s. Check the controller "
@@ -344,6 +362,7 @@ class _ClosedLoop:
             wind_std=self.wind_std,
             speed_std=float(std[ROTOR_SIGNALS.index("rotor_speed")]),
             mean_errors=errors,
+            realisations=_needed_records(std_error, self.settings),
         )
 
     def _derivatives(self, means: np.ndarray, wind: float) -> RotorDerivatives:

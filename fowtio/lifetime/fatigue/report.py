@@ -322,7 +322,7 @@ def _tables(study: FatigueStudy) -> dict[str, Table]:
     sheets["Load cases"] = tables.case_table(study)
     if study.loads.failed:
         sheets["Failed load cases"] = tables.failure_table(study.loads)
-    if study.loads.statistics.standard_error.any():
+    if np.any(study.loads.statistics.standard_error > 0):
         sheets["Standard errors"] = tables.error_table(study.design)
     sheets["Settings"] = settings_table(study.loads.settings)
     sheets["Notes"] = tables.notes_table(study.alerts, [*study.notes, *_assumptions(study)])

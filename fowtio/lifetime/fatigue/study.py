@@ -148,6 +148,8 @@ def fatigue_study(
     ropes = [line.index for line in strengths if line.is_rope]
     if settings.method == RAINFLOW and not numerical.counted:
         settings = replace(settings, method=numerical.del_method)
+    if isinstance(states, Hindcast):  # its rows have no safety factor, but give extremes
+        numerical = replace(numerical, all_locked_rotors=True)
     hindcast, over_record = hindcast or HindcastSettings(), None
     sampler = Sampler(
         model=model,

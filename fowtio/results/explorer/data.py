@@ -14,7 +14,7 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.checks import all_alerts
 from fowtio.errors import CaseError, CheckError, ModelError
 from fowtio.report.quantities import dof_label
@@ -53,9 +53,12 @@ def design_data(assembly: Assembly, groups: Sequence[Variations]) -> dict[str, A
     """
     model, points = assembly.model, []
     operating: dict[tuple[OperatingPoint, bytes], LoadCaseResult] = {}
+    known = {item.case: item for item in assembly.loads} if isinstance(assembly, Results) else {}
     for group in groups:
         omitted: list[str] = []
-        results, solved = list(_solvable(assembly, list(group), omitted)), []
+        results, solved = [known[case] for case in group if case in known], []
+        if further := [case for case in group if case not in known]:
+            results += _solvable(assembly, further, omitted)
         # Later groups reuse these operating points and their rotor simulations.
         assembly = replace(assembly, points=(*assembly.points, *{r.point for r in results}))
         alerts = all_alerts(model, results)

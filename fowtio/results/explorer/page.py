@@ -43,7 +43,7 @@ def write_explorer(
     path : str or Path
         HTML file.
     brief : bool
-        Vary only the sea, one quantity at a time, as in the page beside a report.
+        Show the load cases without variations, as the page beside a report does.
 
     Raises
     ------

@@ -39,19 +39,18 @@ Variations = dict[LoadCase, Position]
 def slider_stops(model: Model, cases: Sequence[LoadCase], *, brief: bool) -> list[Variations]:
     """Return every load case, and variations of at most `MAX_VARIED` evenly spaced ones.
 
-    With `brief`, only the sea is varied, one quantity at a time. A closed loop in turbulence needs
-    further rotor simulations: its quantities are varied one at a time, and with `brief` not at all.
-    Nor does `brief` vary dynamic moorings with free points, which need a line model for each sea.
+    With `brief`, nothing is varied. A closed loop in turbulence needs further rotor simulations, so
+    its quantities are varied one at a time.
     """
     if not any(case.sea.peak_period for case in cases):
         sea = replace(EXAMPLE_SEA, heading=cases[0].sea.heading)
         cases = [*cases, replace(cases[0], name="example sea", sea=sea, more_seas=(), line=0)]
-    varied = np.linspace(0, len(cases) - 1, MAX_VARIED).round()
+    varied = np.linspace(0, len(cases) - 1, 0 if brief else MAX_VARIED).round()
     groups = []
     for k, case in enumerate(cases):
         own = _position(model, case)
         group = {case: own}
-        for change in _changes(model, case, own, brief) if k in varied else ():
+        for change in _changes(model, case, own) if k in varied else ():
             if change := {name: value for name, value in change.items() if value != own[name]}:
                 group[_changed(case, change)] = own | change
         groups.append(group)
@@ -81,20 +80,18 @@ def _position(model: Model, case: LoadCase) -> Position:
     return {name: round(float(value), 9) for name, value in position.items()}
 
 
-def _changes(model: Model, case: LoadCase, own: Position, brief: bool) -> Iterator[Position]:
+def _changes(model: Model, case: LoadCase, own: Position) -> Iterator[Position]:
     simulated = model.closed_loop and case.parked is None and bool(own.get("turbulence"))
-    network = model.mooring and model.mooring.dynamics and len(model.mooring.points["connect"])
-    if brief and (simulated or network):
-        return
     if "height" in own:
         for height, period in _seas(own["height"], own["period"], model.gravity):
-            if not (brief or simulated) or height == own["height"] or period == own["period"]:
+            if not simulated or height == own["height"] or period == own["period"]:
                 yield {"height": height, "period": period}
-    stops: dict[str, Sequence[float]] = {"gamma": GAMMAS}
-    if not brief:
-        stops["heading"] = [h for h in HEADINGS if headings_cover(model.hydro, np.radians(h))]
-        stops["speed"] = _wind_speeds(model, case)
-        stops["turbulence"] = INTENSITIES
+    stops: dict[str, Sequence[float]] = {
+        "gamma": GAMMAS,
+        "heading": [h for h in HEADINGS if headings_cover(model.hydro, np.radians(h))],
+        "speed": _wind_speeds(model, case),
+        "turbulence": INTENSITIES,
+    }
     yield from ({name: float(value)} for name in stops if name in own for value in stops[name])
 
 

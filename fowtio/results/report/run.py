@@ -29,7 +29,7 @@ from fowtio.results.direct_comparison import direct_drawing, direct_table
 from fowtio.results.inputs import input_files, origin, repeat_command
 from fowtio.results.labelled import channel_statistics
 from fowtio.results.report.assembly import mode_data, study_path
-from fowtio.results.report.workbook import sheets
+from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.rotor_comparison import comparison_table, rotor_drawing, whirl_table
 from fowtio.results.study_results import StudyResults, collect_results
 from model.conventions import dof_unit
@@ -62,6 +62,8 @@ def write_results(
     *,
     figures: bool = True,
     report: bool = True,
+    images: bool = False,
+    sheets: bool = False,
 ) -> list[Path]:
     """Write the results of a study into a folder; all files appear or none.
 
@@ -70,9 +72,13 @@ def write_results(
     loads : StudyResults, or results of single load cases
         They must come from `model` and have the same settings.
     folder : str or Path
-        Folder for `results.nc`, `results.xlsx`, `report.html` and `figures/`.
+        Folder for `results.nc`, `results.xlsx` and `report.html`.
     figures, report : bool
         Whether figures are drawn and the report is written.
+    images : bool
+        Whether the figures are also written to `figures/`, as they are without a report.
+    sheets : bool
+        Whether the workbook has the RAOs and spectra, which `results.nc` holds in any case.
 
     Returns
     -------
@@ -89,13 +95,13 @@ def write_results(
     >>> model = fowtio.build("my_study/input/oc4.fst")
     >>> files = fowtio.write_results(model, fowtio.analyse(model), "results/oc4", figures=False)
     """
-    document = run_document(collect_results(model, loads))
+    document = run_document(collect_results(model, loads), sheets=sheets)
     if not report:
         document = replace(document, cover=None)
-    return list(write_document(document, folder, figures=figures).files)
+    return list(write_document(document, folder, figures=figures, images=images).files)
 
 
-def run_document(results: StudyResults) -> Document:
+def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
     """Return the results of a study. If every load case has an error, there is nothing to write."""
     loads, source, names = results.loads, results.model.source, origin(results.model)
     document = Document(
@@ -131,7 +137,7 @@ def run_document(results: StudyResults) -> Document:
         ),
         sections=_sections(results),
         drawings=lambda: _drawings(results),
-        sheets=sheets(results, loads, results.alerts),
+        sheets=workbook_sheets(results, loads, results.alerts, spectra=sheets),
         workbook="results",
         attachments={
             "results.nc": lambda path: write_netcdf(

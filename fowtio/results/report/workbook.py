@@ -20,10 +20,14 @@ from fowtio.results.inputs import origin, repeat_command
 from fowtio.results.tables import conditions_label, has_rotation, has_wind, main_headings
 
 
-def sheets(
-    assembly: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
+def workbook_sheets(
+    assembly: Assembly,
+    loads: Sequence[LoadCaseResult],
+    alerts: Sequence[Alert] = (),
+    *,
+    spectra: bool = False,
 ) -> list[tuple[str, Sequence[Table] | Numbers]]:
-    """Return the sheets of the workbook of a study.
+    """Return the sheets of the workbook of a study, with `spectra` also those of RAOs and spectra.
 
     Returns
     -------
@@ -32,7 +36,7 @@ def sheets(
     """
     numbers = [
         (f"{kind} {item.case.name}", content(item))
-        for item in loads
+        for item in (loads if spectra else ())
         for kind, content in (("RAO", _rao), ("Spectra", _spectra))
     ]
     return [*_first_sheets(assembly, loads), *numbers, *_last_sheets(assembly, loads, alerts)]

@@ -65,11 +65,7 @@ def respond_in_operation(
     found = [_solve(model, rotor, inputs) for rotor, inputs in recorded]
     return [
         _in_record(
-            with_response(model, one.response),
-            one,
-            one.samples[0].records,
-            records.only(k),
-            harmonics,
+            with_response(model, one.response), one, one.sample.records, records.only(k), harmonics
         )
         for k, one in enumerate(found)
     ]
@@ -181,13 +177,13 @@ def _solve(model: TransferModel, wind: RotorInWind, inputs: RotorRecords) -> Clo
         changed = replace(point, system=replace(point.system, rotor=rotor))
         return point_response(result.model, changed, spectra, result.solver_settings)
 
-    found = solve_closed_loop(wind, [inputs], solve_with, start)
+    found = solve_closed_loop(wind, inputs, solve_with, start)
     if not found.residual < PASS_TOLERANCE:
         log.warning(
             f"the force 'rotor' did not converge in the replay of {result.case.name!r}: "
             f"its residual is {found.residual:.2g}"
         )
-    return found
+    return replace(found, response=solve_with(found.rotor))
 
 
 def _spectra_of(record: RotorRecords, expected: Excitation) -> Excitation:
@@ -219,7 +215,7 @@ def _in_record(
     after = slice(record.start, len(record.waves[0]))
     rest = _apart(_random_part(model, random, harmonics), driven, after)
     series = _mean(model, found) + driven[after] + drift + rest
-    signals = [harmonics.resampled(values) for values in found.samples[0].signals[..., 0].T]
+    signals = [harmonics.resampled(values) for values in found.sample.signals[..., 0].T]
     for channel, dof, signal in zip(ROTOR_CHANNELS, ROTOR_SIGNALS, signals, strict=True):
         if channel in model.names:  # the channel also has the vibration of nacelle and drivetrain
             c, q = model.names.index(channel), model.response.dofs.index(dof)
@@ -240,7 +236,7 @@ def _mean(model: TransferModel, found: ClosedLoopSolution) -> np.ndarray:
     """Return the means (c) with the mean thrust and torque of the simulation."""
     signals = np.isin(model.point.system.dofs, ROTOR_SIGNALS)
     change = np.zeros(len(signals))
-    change[signals] = found.samples[0].mean - model.point.mean.offset[signals]
+    change[signals] = found.sample.means[0] - model.point.mean.offset[signals]
     return model.mean_with(change)
 
 

@@ -1,0 +1,83 @@
+"""Processor times beside RAFT and OpenFAST.
+
+    python benchmarks/bench_peers.py [--repeat 3] [--accept]
+
+The script needs OpenFAST (`make openfast`), and installs RAFT into build/peers.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import re
+import time
+from dataclasses import replace
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from speed_page import printed_block
+
+ROOT = Path(__file__).resolve().parents[1]
+ONE_THREAD = dict.fromkeys(("OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"), "1")
+LARGE = ROOT / "validation/scorecard/semi_15mw/main.fst"
+OPENFAST_SECONDS = 20.0  # simulated; the time for one hour is extrapolated from them
+
+
+def beside_raft(environments: Path, repeat: int) -> tuple[float, float]:
+    """Return the times of RAFT and fowtio for the parked OC4 at 80 frequencies, with set-up."""
+    from peers.compare import CASE, own_run, run_peer
+
+    import fowtio
+
+    study = fowtio.load(CASE / "oc4_rigid_tower.fowt")
+    study = replace(study, settings=replace(study.settings, frequency_count=80))
+    arguments = ["--coefficients", str(CASE / "input/hydro/oc4"), "--repeat", str(repeat)]
+    own_run(study, 1)  # imports the modules
+    raft, own = run_peer("openraft", environments, arguments), own_run(study, repeat)
+    return raft["setup_s"] + raft["case_s"], own["setup_s"] + own["case_s"]
+
+
+def beside_openfast() -> tuple[float, float]:
+    """Return the times of the 15 MW case: one hour in OpenFAST, and fowtio without any reuse.
+
+    OpenFAST's time excludes its initialisation, the transient and TurbSim.
+    """
+    import fowtio
+    from fowtio.cache import without_reuse
+    from fowtio.validation.openfast.runs import Plan, find_program, run_all, write_runs
+
+    program = find_program(None)
+    with TemporaryDirectory() as name, without_reuse():
+        folder, sea = Path(name), fowtio.SeaState(significant_height=4.5, peak_period=11.5)
+        case = fowtio.LoadCase(name="op18", wind_speed=18.0, turbulence="B", sea=sea)
+        study = replace(fowtio.load(LARGE), states=(case,))
+        plan = Plan(duration=OPENFAST_SECONDS, transient=0.0)
+        run_all(write_runs(study, folder / "runs", plan)[1], folder / "runs", program, jobs=1)
+        log = next(folder.glob("runs/*/openfast.log")).read_text()
+        value, unit = re.findall(r"Simulation CPU Time: +(\S+) +(\w+)", log)[0]
+        fowtio.run_study(study)  # imports the modules
+        start = time.process_time()
+        fowtio.run_study(LARGE, [case])
+        own = time.process_time() - start
+    return float(value) * {"seconds": 1, "minutes": 60}[unit] * 3600 / OPENFAST_SECONDS, own
+
+
+def main() -> None:
+    """Read the options and print the tables."""
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--repeat", type=int, default=3, help="runs of RAFT and of fowtio")
+    parser.add_argument("--environments", type=Path, default=ROOT / "build" / "peers")
+    parser.add_argument("--accept", action="store_true", help="write the table into the manual")
+    options = parser.parse_args()
+    os.environ.update(ONE_THREAD)
+    with printed_block("peers", accept=options.accept):
+        print(f"{'Processor time [s]':44}{'other':>9}{'fowtio':>9}{'speed-up':>10}")
+        for name, (other, own) in {
+            "RAFT: OC4 parked, 80 frequencies": beside_raft(options.environments, options.repeat),
+            "OpenFAST: 15 MW case, one hour": beside_openfast(),
+        }.items():
+            print(f"{name:44}{other:9.2f}{own:9.2f}{other / own:10.0f}")
+
+
+if __name__ == "__main__":
+    main()

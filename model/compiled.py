@@ -1,0 +1,23 @@
+"""Numba's decorators for the few loops that NumPy cannot batch.
+
+The first run after an installation compiles them, so they generate no more code than is needed.
+"""
+
+from typing import Any
+
+from numba import njit
+
+_OPTIONS: dict[str, Any] = {"error_model": "numpy", "no_cfunc_wrapper": True}
+_UNMANAGED: dict[str, Any] = _OPTIONS | {"_nrt": False}
+_INNER: dict[str, Any] = _UNMANAGED | {"no_cpython_wrapper": True}
+
+compiled = njit(**_OPTIONS, cache=True)
+"""For a function that Python calls."""
+reordered = njit(**_OPTIONS, cache=True, fastmath=True)
+"""The same for sums whose terms may be added in any order."""
+unmanaged = njit(**_UNMANAGED, cache=True)
+"""The same without allocations, and so without the reference counts that slow down inner loops."""
+kernel = njit(**_INNER)
+"""For an `unmanaged` function that only compiled functions call, whose cache holds its code."""
+inlined = njit(inline="always")
+"""For a large kernel with one caller, which would otherwise be optimised twice."""

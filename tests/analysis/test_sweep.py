@@ -1,0 +1,109 @@
+"""`sweep` against `analyse` of every variant."""
+
+from dataclasses import replace
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.results import sweep as module
+
+SEA = fowtio.SeaState(significant_height=3.6, peak_period=10.5)
+CALM = fowtio.LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=SEA)
+WINDY = fowtio.LoadCase(name="windy", wind_speed=18.0, turbulence="B", sea=SEA)
+COARSE = fowtio.Settings(frequency_count=120, realisations=32)
+KEYS = {
+    "mean": "mean",
+    "std": "std",
+    "equivalent_range": "equivalent",
+    "expected_maximum": "maximum",
+}
+
+
+@pytest.fixture(scope="module")
+def model(oc4_folder):
+    return fowtio.build(oc4_folder / "oc4_operating.fowt")
+
+
+def assert_is_analysis(found, model, case, tolerance):
+    channels = ["PtfmSurge", "PtfmPitch", "TwrBsMyt", "T[2]"]
+    expected = fowtio.analyse(model, [case], COARSE)[0].statistics.select(channels)
+    for key, name in KEYS.items():
+        values = found[key].sel(case=case.name, channel=channels)
+        assert values.values == pytest.approx(getattr(expected, name), rel=tolerance)
+
+
+def test_a_reused_turbine_gives_the_full_analysis_within_the_tolerance(model):
+    found = fowtio.sweep(model, [WINDY], {"mooring.length": [833.0, 834.0, 835.0]}, COARSE)
+    assert found["reused"].values.ravel().tolist() == [False, True, True]
+    assert 0 < found["reuse_error"].values[0, 0] < 0.02
+    shorter = model.with_value("mooring.length", 834.0)
+    assert_is_analysis(found.sel({"mooring.length": 834.0}), shorter, WINDY, 0.02)
+
+
+def test_each_parameter_is_a_dimension(model):
+    mass = model.platform.mass * np.array([0.999, 1.0, 1.001])
+    lengths = [np.array([835.0, 830.0, 835.0]), 838.0]
+    found = fowtio.sweep(
+        model, [CALM], {"platform.mass": mass, "mooring.length": lengths}, COARSE, tolerance=0
+    )
+    assert found["std"].dims == ("platform.mass", "mooring.length", "case", "channel")
+    assert not found["reused"].any()
+    variant = model.with_value("platform.mass", mass[2]).with_value("mooring.length", lengths[0])
+    assert_is_analysis(found.isel({"platform.mass": 2, "mooring.length": 0}), variant, CALM, 1e-12)
+
+
+def test_a_variant_without_a_solution_is_nan_with_its_reason(model):
+    centre = model.platform.centre[2]
+    heights = [centre, centre + 0.5, 20.0, np.nan]
+    found = fowtio.sweep(model, [CALM], {"platform.centre.2": heights}, COARSE).sel(case="calm")
+    assert found["std"].isnull().all("channel").values.tolist() == [False, False, True, True]
+    assert [bool(text) for text in found["reason"].values] == [False, False, True, True]
+
+
+def test_variants_of_the_turbine_are_solved_in_full(model):
+    masses = model.nacelle.mass * np.array([1.01, 1.02])
+    assert not fowtio.sweep(model, [CALM], {"nacelle.mass": masses}, COARSE)["reused"].any()
+
+
+@pytest.mark.parametrize(
+    ("cases", "parameters"),
+    [
+        ([CALM], {"mooring.lenght": [830.0]}),
+        ([CALM], {"mooring.length": 830.0}),
+        ([CALM], {"mooring.length": []}),
+        ([CALM], {}),
+        ([CALM, replace(WINDY, name="calm")], {"mooring.length": [830.0]}),
+    ],
+)
+def test_wrong_arguments_are_errors(model, cases, parameters):
+    with pytest.raises(fowtio.ModelError):
+        fowtio.sweep(model, cases, parameters)
+
+
+@pytest.mark.parametrize("power", [1, 3])
+def test_no_variant_is_reused_beyond_the_tolerance(power):
+    """An error that grows at different rates with two parameters, and on their two sides."""
+    grid = np.linspace(-1, 1, 21)
+    position = np.stack(np.meshgrid(grid, grid), axis=-1).reshape(-1, 2)
+    error = (np.abs(position) ** power * np.where(position > 0, 0.06, 0.04) * [1.0, 0.2]).sum(
+        axis=1
+    )
+
+    def mapper(solver, tasks, **_):
+        return [module._Outcome(reused=t.method == "reuse", error=error[t.variant]) for t in tasks]
+
+    solver = module._Solver(None, [CALM], COARSE, ())
+    outcomes = module._solve(solver, position, 0.02, mapper)
+    reused = np.array([outcomes[k, 0].reused for k in range(len(position))])
+    assert error[reused].max() <= 0.02
+    assert reused.sum() > 0.5 * np.sum(error <= 0.02)  # a failed check discards half of the range
+
+
+@pytest.mark.extended
+def test_two_processes_give_the_same_and_show_a_bar(model):
+    parameters, messages = {"mooring.length": [830.0, 832.0, 834.0]}, []
+    one = fowtio.sweep(model, [CALM], parameters, COARSE)
+    two = fowtio.sweep(model, [CALM], parameters, COARSE, jobs=2, progress=messages.append)
+    assert two["std"].values == pytest.approx(one["std"].values, rel=1e-9)
+    assert f"[{'#' * 20}] variant 2 of 2" in messages
