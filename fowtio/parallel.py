@@ -35,6 +35,8 @@ def workers(
     ModelError
         When a library is not installed or the scheduler does not answer.
     """
+    if jobs == 0:
+        raise ModelError("the number of jobs is 0; expected 1 or more")
     if cluster is not None:
         with _dask_client(cluster), parallel_config("dask"):
             yield run_pieces

@@ -70,6 +70,7 @@ class _Batch:
     rotor: RotorSimulation | None
     peaks: tuple[list[Peak], ...] = ()  # that the grid was refined at, step by step
     resolved_lines: bool = False  # because their interpolation was too coarse
+    borrowed_rotor: bool = False  # it was simulated on another floater
 
 
 def analyse(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Results:
@@ -163,7 +164,12 @@ def analyse_variant(model: Model, reference: LoadCaseResult) -> LoadCaseResult:
     point = variant_point(model, reference.point)
     drift = wave_drift(model, point, case)
     batch = _Batch(
-        cases=[case], point=point, omega=reference.omega, drift=drift, rotor=reference.rotor
+        cases=[case],
+        point=point,
+        omega=reference.omega,
+        drift=drift,
+        rotor=reference.rotor,
+        borrowed_rotor=True,
     )
     return next(_solve_batch(model, batch, reference.settings))
 
@@ -280,7 +286,10 @@ def _batch_results(
     """Yield the results of a response, or of a finer grid where it has unresolved peaks."""
     point, cases = batch.point, batch.cases
     spectra = channel_spectra(with_projections(point.outputs), response)
-    found = point_statistics(point, response, settings, batch.rotor, spectra)
+    rotor = batch.rotor
+    if rotor is not None and batch.borrowed_rotor:
+        rotor = rotor.on_floater(response.take(0))
+    found = point_statistics(point, response, settings, rotor, spectra)
     spectra = spectra[:, : len(point.outputs.names)]
     peaks = response_peaks(point.outputs, batch.omega, spectra)
     for k, case in enumerate(cases):

@@ -11,7 +11,6 @@ from fowtio.atomic import atomic_file, atomic_folder, write_file
 from fowtio.fmu.accuracy import FATIGUE_TOLERANCE, TOLERANCE, ChannelError
 from fowtio.fmu.check import Finding
 from fowtio.fmu.export import Exported
-from fowtio.fmu.linear_model import Linearised
 from fowtio.fmu.simulation.simulate import ChannelMatch, Simulation, reference_series
 from fowtio.report.chart import (
     BLUE,
@@ -30,10 +29,8 @@ from fowtio.report.plot import save
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns, table_of
 from fowtio.results.labelled import channel_statistics
-from model.conventions import PLATFORM_DOFS
 from model.loads.statistics import Statistics
-from model.reduce.radiation.fit import error_bound
-from model.reduce.reduction import NEAR_BAND
+from model.reduce.radiation.fit import RadiationFit
 
 SHOWN, PANELS = 600.0, 8  # s and outputs in the figure
 _FMI_UNITS = {"N.m": "N m", "m/s2": "m/s^2", "rad/s2": "rad/s²"}  # as written elsewhere
@@ -65,7 +62,7 @@ def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Doc
         title=description.title,
         alerts=exported.alerts,
         summary=[
-            Rows("", list(_export_rows(exported, bool(findings)))),
+            Rows("", list(_export_rows(exported))),
             _error_table(complete.statistics, exported.errors),
             Rows("checks", checks),
         ],
@@ -161,7 +158,7 @@ def simulation_document(simulation: Simulation, files: Sequence[Path]) -> Docume
     return Document(title=title, summary=[table], data=data, files=files)
 
 
-def _export_rows(exported: Exported, checked: bool) -> Iterator[tuple[str, str]]:
+def _export_rows(exported: Exported) -> Iterator[tuple[str, str]]:
     """Files, states, inputs and fits of an export."""
     linearised, description = exported.linearised, exported.description
     for version, path in exported.files.items():
@@ -176,7 +173,7 @@ def _export_rows(exported: Exported, checked: bool) -> Iterator[tuple[str, str]]
     )
     blocks = zip(radiation.blocks, radiation.orders, strict=True)
     yield "radiation", "; ".join(f"{' and '.join(b)}: {order} poles" for b, order in blocks)
-    yield "radiation fit", _radiation_fit(linearised, checked)
+    yield "radiation fit", _radiation_fit(linearised.reduction.radiation)
     if excitation is not None:
         yield (
             "excitation fit",
@@ -190,24 +187,11 @@ def _export_rows(exported: Exported, checked: bool) -> Iterator[tuple[str, str]]
         )
 
 
-def _radiation_fit(linearised: Linearised, checked: bool) -> str:
-    """Errors of the radiation fit; after checks with their lower bound where it exceeds 1 %."""
-    radiation, top = (
-        linearised.reduction.radiation,
-        NEAR_BAND * linearised.reduction.equations.band[1],
+def _radiation_fit(radiation: RadiationFit) -> str:
+    return (
+        f"largest error {100 * radiation.largest_error:.2f} % of a pair's peak; "
+        f"minimum damping {radiation.min_damping[1]:.1e} of the peak"
     )
-    parts = [
-        f"largest error {100 * radiation.largest_error:.2f} % of a pair's peak",
-        f"minimum damping {radiation.min_damping[1]:.1e} of the peak",
-    ]
-    for k, dof in enumerate(PLATFORM_DOFS):
-        if checked and radiation.error[k, k] > 0.01:
-            bound = error_bound(linearised.point.system.hydro, k, top)
-            parts.append(
-                f"{dof} {100 * radiation.error[k, k]:.2f} %, where no passive kernel can have less "
-                f"than {100 * bound:.2f} %"
-            )
-    return "; ".join(parts)
 
 
 def _short(names: Sequence[str]) -> str:

@@ -1,8 +1,8 @@
 """Statistics over a grid of design variants, which reuse the work of a reference design.
 
 A change of the floater hardly changes the linearised turbine and the simulated rotor. The error of
-reusing them grows with the distance from the reference design, so the most distant variants are
-solved both ways, and they vouch for those within.
+reusing them is nearly linear in the parameters, so its magnitude is largest at a corner of the
+grid. The corners are therefore solved both ways, and the grid shrinks until they all agree.
 """
 
 from __future__ import annotations
@@ -10,8 +10,8 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import nullcontext
-from dataclasses import dataclass, field
-from itertools import product
+from dataclasses import dataclass, field, replace
+from itertools import permutations, product
 from typing import Any, Literal, NamedTuple
 from uuid import uuid4
 
@@ -25,7 +25,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.cache import kept
 from fowtio.errors import CaseError, CheckError, ModelError, require_type
 from fowtio.parallel import workers
-from fowtio.progress import entry_point
+from fowtio.progress import entry_point, log
 from fowtio.report.quantities import compared_channels
 from fowtio.report.terminal import progress_line
 from fowtio.results.labelled import STATISTIC_KEYS
@@ -40,14 +40,22 @@ FLOATER = ("platform", "hydro", "drag", "quadratic_damping", "additional", "moor
 """The parts of a model whose variants can reuse the turbine of the reference design."""
 _NO_SOLUTION = (CaseError, CheckError, ModelError)
 _NEARLY_CONSTANT = 0.02  # σ over the mean of a rotor signal that mostly rests at a limit
+_NEAR = 0.1  # of the largest offsets; a corner this near the reference design needs no check
 
 _Method = Literal["reuse", "full", "both"]
+_Variant = tuple[int, ...]  # the index of the value of each parameter
+_Axis = dict[int, float]  # by the index of a value, its offset from the reference design
 
 
 class _Task(NamedTuple):
     case: int
-    variant: int
+    variant: _Variant
     method: _Method
+
+    @property
+    def position(self) -> tuple[int, ...]:
+        """The index of the result in the dataset."""
+        return (*self.variant, self.case)
 
 
 @dataclass(frozen=True)
@@ -62,19 +70,19 @@ class _Outcome:
 
 @dataclass(frozen=True, eq=False)
 class _Solver:
-    """Solves tasks, in this process or on a worker. Each variant is a dictionary of changes."""
+    """Solves tasks, in this process or on a worker."""
 
     model: Model
     cases: Sequence[LoadCase]
     settings: Settings
-    variants: Sequence[Mapping[str, Any]]
+    values: Mapping[str, Sequence[Any]]
     token: str = field(default_factory=lambda: uuid4().hex)
 
     def __call__(self, task: _Task) -> _Outcome:
         model = self.model
         try:
-            for path, value in self.variants[task.variant].items():
-                model = model.with_value(path, value)
+            for (path, values), index in zip(self.values.items(), task.variant, strict=True):
+                model = model.with_value(path, values[index])
             reused = None if task.method == "full" else self._reused(model, task.case)
             if task.method == "reuse" and reused is not None:
                 return _Outcome(reused, reused=True)
@@ -120,9 +128,9 @@ def sweep(
     """Return the statistics of all combinations of some parameters, in some load cases.
 
     Variants of platform, hydrodynamics, drag and moorings reuse the linearised turbine, the
-    frequency grid and the rotor simulation of `model`. The most distant ones are also solved in
+    frequency grid and the rotor simulation of `model`. The corners of the grid are also solved in
     full and checked for error alerts. Where the reuse errs by more than the tolerance, variants are
-    solved in full, as are all those of the turbine.
+    solved in full, as are all those of the turbine. `progress=print` shows the progress.
 
     Parameters
     ----------
@@ -133,7 +141,7 @@ def sweep(
     settings : Settings, optional
         The default is that of the model's study.
     tolerance : float
-        Largest relative error of the reuse; see `reuse_error`. With 0, nothing is reused.
+        Relative error that the reuse may have at the corners. With 0, nothing is reused.
     jobs : int
         Number of processes.
     cluster : str, optional
@@ -150,33 +158,34 @@ def sweep(
     Raises
     ------
     ModelError
-        The model has no such parameter, or there are no values or load cases.
+        The model has no such parameter, there are no values or load cases, or no variant has a
+        solution.
 
     Examples
     --------
     >>> model = fowtio.build("my_study/oc4.fowt")
-    >>> found = fowtio.sweep(model, model.states[2:], {"mooring.length": [830.0, 835.0, 840.0]})
-    >>> found["expected_maximum"].sel(channel="PtfmSurge")
+    >>> grid = fowtio.sweep(model, model.states[2:], {"mooring.length": [830.0, 835.0, 840.0]})
+    >>> grid["expected_maximum"].sel(channel="PtfmSurge")
     """
     require_type("model", model, Model, "the Model that fowtio.build(study) returns")
     require_type("parameters", parameters, Mapping, 'a dictionary, {"mooring.length": values}')
-    cases = tuple(cases)
-    values = {path: _listed(path, each) for path, each in parameters.items()}
-    if not (cases and values) or len({case.name for case in cases}) < len(cases):
-        raise ModelError("a sweep needs at least one parameter, and load cases with unique names")
-    offsets = [_offsets(model, path, each) for path, each in values.items()]
-    variants = [dict(zip(values, each, strict=True)) for each in product(*values.values())]
-    settings = settings or (model.source.study.settings if model.source else Settings())
-    solver = _Solver(model, cases, settings, variants)
-    position = np.array([np.concatenate(each) for each in product(*offsets)])
+    cases = (cases,) if isinstance(cases, LoadCase) else tuple(cases)
+    values = {path: _listed(path, given) for path, given in parameters.items()}
+    _check_arguments(cases, list(values), tolerance)
+    axes = [_axes(model, path, listed) for path, listed in values.items()]
     if any(path.partition(".")[0] not in FLOATER for path in values):
         tolerance = 0.0
+    settings = settings or (model.source.study.settings if model.source else Settings())
+    solver = _Solver(model, cases, settings, values)
     with (
         workers(jobs, cluster) as mapper,
         progress_line() if sys.stderr.isatty() else nullcontext(),
     ):
-        outcomes = _solve(solver, position, tolerance, mapper)
-    return _dataset(values, cases, [outcomes[k] for k in np.ndindex(len(variants), len(cases))])
+        outcomes = _solve(solver, axes, tolerance, mapper)
+    dataset = _dataset(values, cases, outcomes)
+    if failed := [outcome.reason for outcome in outcomes.values() if outcome.reason]:
+        log.warning(f"{len(failed)} of {len(outcomes)} results are NaN. The first: {failed[0]}")
+    return dataset.assign_attrs(reuse_tolerance=tolerance)
 
 
 def reuse_error(reused: Statistics, full: Statistics) -> float:
@@ -184,13 +193,23 @@ def reuse_error(reused: Statistics, full: Statistics) -> float:
 
     Mean and extremes are relative to the extreme that is farthest from zero.
     """
-    compared = [full.names[k] for k in compared_channels(full.names, full.units, full.std)]
-    reused, full = reused.select(compared), full.select(compared)
-    floor = _NEARLY_CONSTANT * np.abs(full.mean) * np.isin(compared, ROTOR_CHANNELS)
-    sizes = dict.fromkeys(ESTIMATES, np.abs(full.largest))
-    sizes |= {name: np.maximum(getattr(full, name), floor) for name in ("std", "equivalent")}
-    errors = [(getattr(reused, name) - getattr(full, name)) / sizes[name] for name in ESTIMATES]
-    return float(np.abs(errors).max(initial=0.0))
+    of_rotor = np.isin(full.names, ROTOR_CHANNELS)
+    largest = np.abs(full.largest)
+    varying = of_rotor & (full.std > 0)
+    varying[compared_channels(full.names, full.units, full.std)] = True
+    # In still water nothing varies, but the means are still compared.
+    loaded = varying.copy()
+    loaded[compared_channels(full.names, full.units, largest)] = True
+
+    floor = _NEARLY_CONSTANT * np.abs(full.mean) * of_rotor
+    reused, errors = reused.select(full.names), []
+    for name in ESTIMATES:
+        exact = getattr(full, name)
+        is_range = name in ("std", "equivalent")
+        size = np.maximum(exact, floor) if is_range else largest
+        counted = varying if is_range else loaded
+        errors.extend(np.abs(getattr(reused, name) - exact)[counted] / size[counted])
+    return float(np.max(errors, initial=0.0))
 
 
 def _listed(path: str, values: Iterable[Any]) -> list[Any]:
@@ -199,100 +218,143 @@ def _listed(path: str, values: Iterable[Any]) -> list[Any]:
     return listed
 
 
-def _offsets(model: Model, path: str, values: Sequence[Any]) -> np.ndarray:
-    """Return the distances (v, e) of values from the model's, by element and at most 1."""
+def _check_arguments(cases: Sequence[LoadCase], paths: Sequence[str], tolerance: float) -> None:
+    for case in cases:
+        require_type("a load case", case, LoadCase, "fowtio.LoadCase")
+    if not (cases and paths) or len({case.name for case in cases}) < len(cases):
+        raise ModelError("a sweep needs at least one parameter, and load cases with unique names")
+    if not 0 <= tolerance < 1:
+        raise ModelError(f"the tolerance is {tolerance}; expected a fraction from 0 to below 1")
+    for part, whole in permutations(paths, 2):
+        if part.startswith(f"{whole}."):
+            raise ModelError(f"{part!r} is a part of {whole!r}; vary only one of them")
+
+
+def _axes(model: Model, path: str, values: Sequence[Any]) -> list[_Axis]:
+    """Return one axis for values on a line through the model's, and otherwise one for each."""
     model.with_value(path, element(model, path))  # raises ModelError for an unknown path
+    separate = [{index: 1.0} for index in range(len(values))]
     try:
         old = np.asarray(element(model, path), dtype=float)
-        offsets = np.array([np.ravel(np.asarray(value, dtype=float) - old) for value in values])
-    except (TypeError, ValueError):  # each of these values lies in a direction of its own
-        return np.eye(len(values))
-    if not np.isfinite(offsets).all():
-        return np.eye(len(values))
-    return offsets / np.maximum(np.abs(offsets).max(axis=0), 1e-300)
+        changes = np.array([np.ravel(np.asarray(value, dtype=float) - old) for value in values])
+    except (TypeError, ValueError):
+        return separate
+    if not np.isfinite(changes).all():
+        return separate
+    farthest = changes[np.linalg.norm(changes, axis=1).argmax()]
+    offsets = changes @ farthest / max(farthest @ farthest, 1e-300)
+    off_line = np.abs(changes - np.outer(offsets, farthest)).max()
+    return separate if off_line > 0.01 * np.abs(farthest).max() else [dict(enumerate(offsets))]
 
 
-def _lie_within(position: np.ndarray, outer: np.ndarray) -> np.ndarray:
-    """Return which variants (v, e) are nowhere farther from the reference than another (e,).
+@dataclass(frozen=True, eq=False)
+class _Box:
+    """The variants of one load case that combine the values of one axis of each parameter."""
 
-    To first order, the error is the same on the opposite side. Distances there count twice.
-    """
-    distance = np.abs(position) * np.where(position * outer < 0, 2.0, 1.0)
-    return (distance <= np.abs(outer)).all(axis=1)
+    case: int
+    axes: tuple[_Axis, ...]
 
+    def tasks(self, method: _Method) -> list[_Task]:
+        """Return a task for every variant."""
+        return [_Task(self.case, variant, method) for variant in product(*self.axes)]
 
-def _outermost(position: np.ndarray, among: np.ndarray) -> list[int]:
-    """Return those of the variants (v, e) in a mask (v,) that lie within no other of them."""
-    left, outermost = among.copy(), []
-    while left.any():
-        outermost.append(int(np.argmax(np.where(left, np.abs(position).sum(axis=1), -1.0))))
-        left &= ~_lie_within(position, position[outermost[-1]])
-    return outermost
+    def ends(self) -> list[set[int]]:
+        """Return the indices of the lowest and the highest value of each axis."""
+        return [
+            {extreme(axis, key=axis.__getitem__) for extreme in (min, max)} for axis in self.axes
+        ]
+
+    @property
+    def has_interior(self) -> bool:
+        """Whether some variant is not a checked corner, and so could gain from the reuse."""
+        return all(self.axes) and len(self.checks()) < len(self.tasks("reuse"))
+
+    def checks(self) -> list[_Task]:
+        """Return the tasks of the corners, except one that is almost the reference design."""
+
+        def is_distant(corner: _Variant) -> bool:
+            return any(
+                abs(axis[index]) > _NEAR * max(map(abs, axis.values()))
+                for axis, index in zip(self.axes, corner, strict=True)
+            )
+
+        corners = filter(is_distant, product(*self.ends()))
+        return [_Task(self.case, corner, "both") for corner in corners]
+
+    def shrunk(self, errors: Mapping[_Variant, float]) -> _Box:
+        """Halve the distance of the side with the largest product of distance and mean error."""
+
+        def badness(side: tuple[int, int]) -> float:
+            number, end = side
+            on_side = [error for corner, error in errors.items() if corner[number] == end]
+            return abs(self.axes[number][end]) * sum(on_side) / max(len(on_side), 1)
+
+        sides = [(k, end) for k, ends in enumerate(self.ends()) if len(ends) > 1 for end in ends]
+        number, end = max(sides, key=badness, default=(0, None))
+        axis, remaining = self.axes[number], {}
+        if end is not None:
+            nearest = min(axis.values(), key=abs)  # to the reference design
+            half = abs(axis[end] - nearest) / 2
+            remaining = {k: x for k, x in axis.items() if k != end and abs(x - axis[end]) >= half}
+        return replace(self, axes=(*self.axes[:number], remaining, *self.axes[number + 1 :]))
 
 
 def _solve(
-    solver: _Solver, position: np.ndarray, tolerance: float, mapper: Callable[..., list]
+    solver: _Solver, axes: Sequence[list[_Axis]], tolerance: float, mapper: Callable[..., list]
 ) -> dict[tuple[int, ...], _Outcome]:
-    """Return the outcomes by variant and load case, checking the reuse from the outside inwards."""
+    """Return the outcomes by the indices of values and load case, given each parameter's axes."""
     outcomes: dict[tuple[int, ...], _Outcome] = {}
 
-    def run(tasks: list[_Task], message: str) -> None:
-        done = mapper(solver, tasks, message=f"{message} %d of %d", sizes=[1] * len(tasks))
-        outcomes.update({(t.variant, t.case): each for t, each in zip(tasks, done, strict=True)})
+    def run(tasks: Iterable[_Task], message: str) -> None:
+        if tasks := [task for task in tasks if task.position not in outcomes]:
+            done = mapper(solver, tasks, message=f"{message} %d of %d", sizes=[1] * len(tasks))
+            outcomes.update(zip((task.position for task in tasks), done, strict=True))
 
-    shape = len(solver.cases), len(position)
-    undecided, reusable = np.full(shape, tolerance > 0), np.zeros(shape, dtype=bool)
-    while undecided.any():
-        checks = [
-            _Task(case, variant, "both")
-            for case, among in enumerate(undecided)
-            for variant in _outermost(position, among)
-        ]
-        run(checks, "checking variant")
-        # The failures come first, because they overrule a neighbour that has passed.
-        errors = {
-            task: np.nan_to_num(outcomes[task.variant, task.case].error, nan=np.inf)
-            for task in checks
-        }
-        for task in sorted(checks, key=lambda task: -errors[task]):
-            outer = position[task.variant]
-            within = undecided[task.case] & _lie_within(position, outer)
-            if errors[task] <= tolerance:
-                reusable[task.case] |= within
-            else:  # the outer half at most is solved in full before the next check
-                reach = max(tolerance / errors[task], 0.5) * np.abs(outer).sum()
-                within &= position @ np.sign(outer) > reach
-            undecided[task.case] &= ~within
-            undecided[task.case, task.variant] = False
-    left = [
-        _Task(case, variant, "reuse" if reusable[case, variant] else "full")
-        for case, variant in np.ndindex(shape)
-        if (variant, case) not in outcomes
-    ]
-    run(left, "variant")
+    whole = [_Box(case, box) for case in range(len(solver.cases)) for box in product(*axes)]
+    undecided, passed = whole if tolerance else [], []
+    while undecided := [box for box in undecided if box.has_interior]:
+        run((task for box in undecided for task in box.checks()), "checking variant")
+        smaller = []
+        for box in undecided:
+            errors = {task.variant: outcomes[task.position].error for task in box.checks()}
+            # A corner without a solution, or without an approximate one, counts as 100 %.
+            errors = {corner: np.fmin(error, 1.0) for corner, error in errors.items()}
+            if all(error <= tolerance for error in errors.values()):
+                passed.append(box)
+            else:
+                smaller.append(box.shrunk(errors))
+        undecided = smaller
+    tasks = {task.position: task for box in whole for task in box.tasks("full")}
+    tasks |= {task.position: task for box in passed for task in box.tasks("reuse")}
+    # In the order of the load cases, so that each reference design is solved once.
+    run(tasks.values(), "variant")
     return outcomes
 
 
 def _dataset(
-    values: Mapping[str, Sequence[Any]], cases: Sequence[LoadCase], outcomes: Sequence[_Outcome]
+    values: Mapping[str, Sequence[Any]],
+    cases: Sequence[LoadCase],
+    by_index: Mapping[tuple[int, ...], _Outcome],
 ) -> xr.Dataset:
-    """Return outcomes, which are in the order of the dimensions, as labelled arrays."""
+    """Return outcomes as labelled arrays."""
     # Arrays and other objects cannot be labels, so they are numbered.
     coordinates: dict[str, Any] = {
-        path: each if all(map(np.isscalar, each)) else range(len(each))
-        for path, each in values.items()
+        path: listed if all(map(np.isscalar, listed)) else range(len(listed))
+        for path, listed in values.items()
     }
     coordinates["case"] = [case.name for case in cases]
     dims, shape = tuple(coordinates), tuple(map(len, coordinates.values()))
+    outcomes = [by_index[index] for index in np.ndindex(shape)]
     solved = [k for k, outcome in enumerate(outcomes) if outcome.statistics is not None]
     if not solved:
         raise ModelError(f"no variant has a solution. The first: {outcomes[0].reason}")
     statistics = stack([outcome.statistics for outcome in outcomes if outcome.statistics])
-    variables = {}
+    variables: dict[str, tuple] = {}
     for name in ESTIMATES:
         table = np.full((len(outcomes), len(statistics.names)), np.nan)
         table[solved] = getattr(statistics, name)
-        variables[STATISTIC_KEYS[name]] = (*dims, "channel"), table.reshape(*shape, -1)
+        table = table.reshape(*shape, -1)
+        variables[STATISTIC_KEYS[name]] = (*dims, "channel"), table, {"units": "SI"}
     for key, name in (("reason", "reason"), ("reused", "reused"), ("reuse_error", "error")):
         variables[key] = dims, np.reshape([getattr(outcome, name) for outcome in outcomes], shape)
     coordinates["channel"] = list(statistics.names)

@@ -24,22 +24,36 @@ class ThrustCumulants:
     ----------
     omega : (f,) array
         Harmonics of the records [rad/s].
-    projection : (f, r) complex array
-        The coefficients of a transfer function H (f,) are Re{H projection}.
+    amplitude : (f,) array
+        Root mean square of the input at each harmonic.
+    basis : (r, f) complex array
+        Orthonormal amplitudes of the basis responses.
     third, fourth : (g, r², r) and (g, r², r²) arrays
     """
 
     omega: NDArray
-    projection: NDArray
+    amplitude: NDArray
+    basis: NDArray
     third: NDArray
     fourth: NDArray
 
     def of(self, omega: NDArray, to_wind: NDArray) -> tuple[NDArray, NDArray]:
         """Return the cumulants (...) of channels with transfer functions (..., n) at omega (n)."""
-        single = (_band_means(self.omega, omega, to_wind) @ self.projection).real
+        responses = _band_means(self.omega, omega, to_wind) * self.amplitude
+        single = (responses @ self.basis.conj().T).real
         pair = (single[..., None] * single[..., None, :]).reshape(*single.shape[:-1], -1)
         third, fourth = pair @ self.third.mean(axis=0), pair @ self.fourth.mean(axis=0)
         return (third * single).sum(axis=-1), (fourth * pair).sum(axis=-1)
+
+    def transferred(self, omega: NDArray, to_wind: NDArray) -> ThrustCumulants:
+        """Return the estimate for a similar floater, whose functions (r, n) span another basis.
+
+        A shifted resonance leaves the old basis and would lose its cumulants. The new basis takes
+        them over, after the rotation that brings it nearest to the old one (orthogonal Procrustes).
+        """
+        basis = _basis(self.omega, omega, to_wind, self.amplitude)
+        left, _, right = np.linalg.svd((self.basis @ basis.conj().T).real)
+        return replace(self, basis=left @ right @ basis)
 
     def weighted(self, weights: NDArray) -> ThrustCumulants:
         """Return the estimate in which the groups have other probabilities (g,)."""
@@ -70,21 +84,24 @@ def thrust_cumulants(
     slow = [(linear[: len(lines)], residual[: len(lines)], p) for linear, residual, p in groups]
     size = np.sqrt(sum(np.abs(linear + residual) ** 2 @ p for linear, residual, p in slow))
     size = np.maximum(size, 1e-6 * size.max())
-    rows = np.ascontiguousarray(_band_means(lines, omega, to_wind) * size).view(float)
-    rows /= np.maximum(np.linalg.norm(rows, axis=1, keepdims=True), 1e-300)
-    basis = np.linalg.svd(rows, full_matrices=False)[2].copy().view(complex)
+    basis = _basis(lines, omega, to_wind, size)
     transfer = (basis / size).astype(np.complex64)[:, None]
-    found = np.array(
+    joint = np.array(
         [
             _joint_cumulants(transfer * (linear + residual).T, p)
             - _joint_cumulants(transfer * linear.T, p)
             for linear, residual, p in slow
         ]
     )
-    third, fourth = np.split(found, [len(basis)], axis=-1)
-    return ThrustCumulants(
-        omega=lines, projection=(basis.conj() * size).T, third=third, fourth=fourth
-    )
+    third, fourth = np.split(joint, [len(basis)], axis=-1)
+    return ThrustCumulants(omega=lines, amplitude=size, basis=basis, third=third, fourth=fourth)
+
+
+def _basis(lines: NDArray, omega: NDArray, to_wind: NDArray, amplitude: NDArray) -> NDArray:
+    """Return responses (r, f) that span those of functions (r, n), with real coefficients."""
+    rows = np.ascontiguousarray(_band_means(lines, omega, to_wind) * amplitude).view(float)
+    rows /= np.maximum(np.linalg.norm(rows, axis=1, keepdims=True), 1e-300)
+    return np.linalg.svd(rows, full_matrices=False)[2].copy().view(complex)
 
 
 def _band_means(lines: NDArray, omega: NDArray, transfer: NDArray) -> NDArray:

@@ -99,6 +99,19 @@ class RotorSimulation:
 
     __repr__ = brief_repr
 
+    def on_floater(self, response: Response) -> RotorSimulation:
+        """Return the simulation as it applies to a similar floater with this response."""
+        to_wind = _spanning_transfers(response, self.response)
+        cumulants = self.cumulants.transferred(response.excitation.omega, to_wind)
+        return replace(self, cumulants=cumulants)
+
+
+def _spanning_transfers(response: Response, rotor: RotorResponse) -> NDArray:
+    """Return functions (6, n) from the wind whose combinations give all slow responses."""
+    signals = [np.isin(response.dofs, name) for name in ("rotor_speed", "generator_torque")]
+    rows = np.array([*_monitored_rows(response, rotor), *signals])
+    return np.vstack([rows @ response.to_wind.T, np.ones(len(response.to_wind))])
+
 
 def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
     """Return the estimates from all records of a solution, with DELs for a Wöhler exponent."""
@@ -107,9 +120,7 @@ def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
     winds = equivalent_winds(rotor, records, residual_thrust(sample, rotor))
     groups = zip(*map(records.by_group, (*winds, records.within_group)), strict=True)
     slow = records.omega[:_NON_GAUSSIAN]
-    signals = [np.isin(response.dofs, name) for name in ("rotor_speed", "generator_torque")]
-    rows = np.array([*_monitored_rows(response, rotor), *signals])
-    to_wind = np.vstack([rows @ response.to_wind.T, np.ones(len(response.to_wind))])
+    to_wind = _spanning_transfers(response, rotor)
     return RotorSimulation(
         wind=solution.wind,
         response=rotor,

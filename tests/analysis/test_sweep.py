@@ -34,11 +34,26 @@ def assert_is_analysis(found, model, case, tolerance):
 
 
 def test_a_reused_turbine_gives_the_full_analysis_within_the_tolerance(model):
-    found = fowtio.sweep(model, [WINDY], {"mooring.length": [833.0, 834.0, 835.0]}, COARSE)
+    found = fowtio.sweep(model, [WINDY], {"mooring.length": [827.0, 830.0, 835.0]}, COARSE)
     assert found["reused"].values.ravel().tolist() == [False, True, True]
     assert 0 < found["reuse_error"].values[0, 0] < 0.02
-    shorter = model.with_value("mooring.length", 834.0)
-    assert_is_analysis(found.sel({"mooring.length": 834.0}), shorter, WINDY, 0.02)
+    # The surge resonance has moved. With the reference's cumulants its maximum was 3 % too low.
+    shorter = model.with_value("mooring.length", 830.0)
+    assert_is_analysis(found.sel({"mooring.length": 830.0}), shorter, WINDY, 0.01)
+
+
+def test_the_means_are_checked_in_still_water(model):
+    """At a heel of 20°, the turbine that was linearised upright is 6 % off in its base moment."""
+    still = replace(CALM, sea=fowtio.SeaState(kind="still"))
+    found = fowtio.sweep(model, [still], {"platform.centre.0": [3.0, 3.2, 3.5]}, COARSE)
+    assert not found["reused"].any()
+    assert found["reuse_error"].min() > 0.02
+
+
+def test_both_ends_of_a_range_are_checked_for_error_alerts(model):
+    """Lines of 790 and 800 m pull the floater down."""
+    found = fowtio.sweep(model, [CALM], {"mooring.length": [790.0, 800.0, 850.0, 930.0]}, COARSE)
+    assert (found["reason"].values[:2] != "").all()
 
 
 def test_each_parameter_is_a_dimension(model):
@@ -73,6 +88,7 @@ def test_variants_of_the_turbine_are_solved_in_full(model):
         ([CALM], {"mooring.length": 830.0}),
         ([CALM], {"mooring.length": []}),
         ([CALM], {}),
+        ([CALM], {"mooring.length.0": [830.0], "mooring.length": [840.0]}),
         ([CALM, replace(WINDY, name="calm")], {"mooring.length": [830.0]}),
     ],
 )
@@ -81,28 +97,33 @@ def test_wrong_arguments_are_errors(model, cases, parameters):
         fowtio.sweep(model, cases, parameters)
 
 
-@pytest.mark.parametrize("power", [1, 3])
-def test_no_variant_is_reused_beyond_the_tolerance(power):
-    """An error that grows at different rates with two parameters, and on their two sides."""
+@pytest.mark.parametrize(
+    "error_at",
+    [
+        lambda x, y: (0.05 * abs(x) + 0.01 * abs(y)) * (1.2 if x > 0 else 0.8),
+        lambda x, y: 0.06 * abs(x) ** 3 + 0.012 * abs(y) ** 3,
+        lambda x, y: 0.03 * abs(x - y),
+        lambda x, y: 0.1 * max(x, 0) ** 2,
+    ],
+    ids=["linear", "cubic", "cancelling", "one-sided"],
+)
+def test_no_variant_is_reused_beyond_the_tolerance(error_at):
     grid = np.linspace(-1, 1, 21)
-    position = np.stack(np.meshgrid(grid, grid), axis=-1).reshape(-1, 2)
-    error = (np.abs(position) ** power * np.where(position > 0, 0.06, 0.04) * [1.0, 0.2]).sum(
-        axis=1
-    )
+    error = np.array([[error_at(x, y) for y in grid] for x in grid])
 
     def mapper(solver, tasks, **_):
         return [module._Outcome(reused=t.method == "reuse", error=error[t.variant]) for t in tasks]
 
-    solver = module._Solver(None, [CALM], COARSE, ())
-    outcomes = module._solve(solver, position, 0.02, mapper)
-    reused = np.array([outcomes[k, 0].reused for k in range(len(position))])
+    solver = module._Solver(None, [CALM], COARSE, {})
+    outcomes = module._solve(solver, [[dict(enumerate(grid))]] * 2, 0.02, mapper)
+    reused = np.reshape([outcomes[i, j, 0].reused for i, j in np.ndindex(21, 21)], (21, 21))
     assert error[reused].max() <= 0.02
-    assert reused.sum() > 0.5 * np.sum(error <= 0.02)  # a failed check discards half of the range
+    assert reused[9:12, 9:12].all()  # the neighbours of the reference design, with errors below 1 %
 
 
 @pytest.mark.extended
 def test_two_processes_give_the_same_and_show_a_bar(model):
-    parameters, messages = {"mooring.length": [830.0, 832.0, 834.0]}, []
+    parameters, messages = {"mooring.length": [828.0, 830.0, 832.0, 834.0]}, []
     one = fowtio.sweep(model, [CALM], parameters, COARSE)
     two = fowtio.sweep(model, [CALM], parameters, COARSE, jobs=2, progress=messages.append)
     assert two["std"].values == pytest.approx(one["std"].values, rel=1e-9)

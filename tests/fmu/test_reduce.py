@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from passive_bound import error_bound
 
 from model.environment.rotor_wind import rotor_sensitivity
 from model.environment.wind import WindState
@@ -13,7 +14,7 @@ from model.hydro.coefficients import HydroCoefficients
 from model.hydro.radiation import retardation_transform
 from model.reduce.excitation import fit_excitation
 from model.reduce.ports import DEVIATIONS
-from model.reduce.radiation.fit import error_bound, fit_radiation
+from model.reduce.radiation.fit import fit_radiation
 from model.reduce.radiation.passivity import min_damping
 from model.reduce.rational import (
     RationalBasis,

@@ -7,7 +7,7 @@ import shutil
 import tempfile
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from ctypes import POINTER, c_double, c_uint32
+from ctypes import c_double, c_uint32
 from functools import cached_property
 from pathlib import Path
 
@@ -288,14 +288,25 @@ class Runner:
 
     def _access(self, instance, names, action: str):
         """Return a fast function that sets or gets named variables from or to a row of an array."""
-        count, pointer = len(names), POINTER(c_double)
+        count = len(names)
         references = (c_uint32 * count)(*(self.variables[n].valueReference for n in names))
         two = self.version == "2.0"
         function = getattr(instance, f"fmi2{action}Real" if two else f"fmi3{action}Float64")
         size = () if two else (count,)
 
-        def access(row: np.ndarray) -> None:
-            if count:
-                function(instance.component, references, count, row.ctypes.data_as(pointer), *size)
+        # Copying through one buffer is several times faster than taking a pointer to each row.
+        buffer = (c_double * count)()
+        values = np.ctypeslib.as_array(buffer)
+        arguments = instance.component, references, count, buffer, *size
 
-        return access
+        def put(row: np.ndarray) -> None:
+            if count:
+                values[:] = row
+                function(*arguments)
+
+        def get(row: np.ndarray) -> None:
+            if count:
+                function(*arguments)
+                row[:] = values
+
+        return put if action == "Set" else get
