@@ -8,9 +8,10 @@ from functools import cached_property
 
 import numpy as np
 
-from fowtio.analysis.analyse import analyse, analyse_designs, can_batch
+from fowtio.analysis.analyse import analyse
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.variants import analyse_designs, can_batch
 from fowtio.errors import FowtioError
 from fowtio.floater.deck_writer import DeckPlan
 from fowtio.floater.turbine import read_turbine

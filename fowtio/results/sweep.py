@@ -19,9 +19,10 @@ import numpy as np
 import xarray as xr
 
 from fowtio.alerts import ERROR
-from fowtio.analysis.analyse import analyse_variant, locked_rotors
+from fowtio.analysis.locked_rotors import locked_rotors
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.variants import analyse_variant
 from fowtio.cache import kept
 from fowtio.errors import CaseError, CheckError, ModelError, require_type
 from fowtio.parallel import workers

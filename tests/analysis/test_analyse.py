@@ -186,7 +186,7 @@ def test_results_of_a_model_without_files_are_written(oc4, mixed, tmp_path):
 
 
 def test_solved_batches_are_released(oc4, monkeypatch):
-    monkeypatch.setattr("fowtio.analysis.analyse.BATCH_FREQUENCIES", 1)
+    monkeypatch.setattr("fowtio.analysis.batches.BATCH_FREQUENCIES", 1)
     assembly = oc4.with_cases([load_case(str(height), height=height) for height in (1.0, 2.0, 3.0)])
     stream = iter_results(assembly)
     first = weakref.ref(next(stream).response.motion.base)

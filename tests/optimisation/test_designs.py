@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import analyse_designs, can_batch
+from fowtio.analysis.variants import analyse_designs, can_batch
 from fowtio.optimisation.design_model import DesignModel
 from fowtio.optimisation.evaluate import evaluate
 from fowtio.study.load_cases import LoadCase

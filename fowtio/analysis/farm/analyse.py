@@ -9,16 +9,11 @@ from itertools import zip_longest
 
 import numpy as np
 
-from fowtio.analysis.analyse import (
-    locked_rotors,
-    of_each_blade,
-    point_statistics,
-    require_convergence,
-    with_rotor,
-)
+from fowtio.analysis.analyse import point_statistics, with_rotor
 from fowtio.analysis.excitation import batch_excitation, wave_drift
 from fowtio.analysis.farm.model import Farm
 from fowtio.analysis.frequencies import ALERT_TOLERANCE, SAME_PEAK, common_grid, response_peaks
+from fowtio.analysis.locked_rotors import locked_rotors, of_each_blade
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import (
     OperatingPoint,
@@ -26,6 +21,7 @@ from fowtio.analysis.operating_point import (
     check_headings,
     coupled_points,
 )
+from fowtio.analysis.refinement import require_convergence
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.rotor_simulation import rotor_simulations
 from fowtio.errors import ModelError

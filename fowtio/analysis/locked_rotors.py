@@ -1,0 +1,69 @@
+"""The extremes of a parked rotor whose azimuth is unknown.
+
+The model that is averaged over the azimuth has the right fatigue loads, but not the extremes of the
+worst position. These come from further load cases, in which the rotor is locked.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.analysis.batches import Batch
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.study.load_cases import LoadCase, Parked
+from model.aeroelastic.stability import blade_damping
+from model.loads.statistics import Statistics, statistics
+
+ROTOR_POSITIONS = 4  # of a parked rotor at an unknown azimuth; a blade then stands every 30°
+
+
+def locked_rotors(point: OperatingPoint) -> list[Parked]:
+    """Return the positions that the extremes of a parked rotor at an unknown azimuth must cover.
+
+    In steady wind there are none, because the averaged model has the mean loads of each azimuth.
+    One blade stands where its damping is lowest, because a stalled blade vibrates most.
+    """
+    turbine, parked = point.system.aeroelastic, point.operation.parked
+    if turbine is None or parked is None or turbine.turbulence is None:
+        return []
+    if turbine.locked or turbine.idling:
+        return []
+    first = turbine.kinematics.azimuth[blade_damping(turbine.aerodynamic).round(6).argmin()]
+    step = 2 * np.pi / (ROTOR_POSITIONS * turbine.kinematics.structure.rotor.blades)
+    return [replace(parked, azimuth=first + k * step) for k in range(ROTOR_POSITIONS)]
+
+
+def of_each_blade(item: LoadCaseResult) -> list[Statistics]:
+    """Return the statistics of a locked rotor, and of its other blades under blade 1's names."""
+    if not (blades := item.point.other_blades).names:
+        return [item.all_statistics]
+    others = statistics(blades, item.response, item.settings.duration, counted=False)
+    return [item.all_statistics, replace(others, names=tuple(n[:-1] + "1" for n in others.names))]
+
+
+def locked_rotor_cases(batch: Batch) -> dict[LoadCase, LoadCase]:
+    """Return the load cases with locked rotors that a batch needs, each with its original."""
+    ultimate = [case for case in batch.cases if case.safety or batch.settings.all_locked_rotors]
+    positions = locked_rotors(batch.point) if ultimate else []
+    return {replace(case, parked=parked): case for parked in positions for case in ultimate}
+
+
+def covering_locked_rotors(
+    averaged: Iterable[LoadCaseResult],
+    locked: Iterable[LoadCaseResult],
+    originals: Mapping[LoadCase, LoadCase],
+) -> Iterator[LoadCaseResult]:
+    """Widen the extremes of azimuth-averaged results to those of each blade of locked rotors."""
+    of_blades: dict[LoadCase, list[Statistics]] = defaultdict(list)
+    for result in locked:
+        of_blades[originals[result.case]] += of_each_blade(result)
+    for result in averaged:
+        if result.case in of_blades:
+            widened = result.all_statistics.covering(of_blades[result.case])
+            result = replace(result, all_statistics=widened)
+        yield result

@@ -1,0 +1,120 @@
+"""Repetition of the load cases whose first solution is not accurate enough.
+
+Each decision depends on one load case only, so a result does not depend on its batch.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from itertools import chain
+
+import numpy as np
+
+from fowtio.analysis.batches import Batch
+from fowtio.analysis.frequencies import (
+    ALERT_TOLERANCE,
+    MAX_REFINEMENTS,
+    PEAK_TOLERANCE,
+    SAME_PEAK,
+    load_case_grid,
+    response_peaks,
+)
+from fowtio.analysis.operating_point import case_label
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.errors import ModelError
+from fowtio.study.load_cases import LoadCase
+from model.frequencies import Peak
+from model.system.response import Response
+
+Solver = Callable[[Batch], list[LoadCaseResult]]
+
+
+def solve_accurately(
+    solve: Solver, batch: Batch, refinements: Sequence[list[Peak]] = ()
+) -> Iterator[LoadCaseResult]:
+    """Yield the results of a batch, with dynamic lines and narrow peaks resolved.
+
+    `refinements` holds the peaks at which the frequency grid has been refined, step by step.
+
+    Raises
+    ------
+    ModelError
+        A load case has no solution, or its iteration does not converge.
+    """
+    try:
+        results = solve(batch)
+    except ValueError as error:
+        if len(batch.cases) == 1:
+            raise ModelError(f"{case_label(batch.cases[0])} has no solution: {error}") from None
+        for case in batch.cases:  # one by one, so that the error names its load case
+            yield from solve_accurately(solve, replace(batch, cases=[case]))
+        return
+
+    if coarse := [result.case for result in results if result.response.unresolved_lines]:
+        resolved = replace(batch, cases=coarse, resolved_lines=True)
+        yield from solve_accurately(solve, resolved, refinements)
+
+    spectra = np.stack([result.fixed_frame_spectra for result in results])
+    all_peaks = response_peaks(batch.point.outputs, batch.omega, spectra)
+    for result, peaks in zip(results, all_peaks, strict=True):
+        if result.response.unresolved_lines:
+            continue
+        alone = replace(batch, cases=[result.case])
+        unresolved = tuple(peak for peak in peaks if peak.error > ALERT_TOLERANCE)
+        if unresolved and len(results) > 1 and not batch.settings.frequencies:
+            # Refinement at an undamped resonance would amplify the rounding errors of the batch.
+            yield from solve_accurately(solve, alone)
+        elif refined := _on_finer_grid(solve, alone, [*refinements, peaks]):
+            yield _with_confirmed_peaks(refined, peaks, result.all_statistics.std)
+        elif unresolved:  # their alert also reports a failed iteration, with its cause
+            yield replace(result, unresolved_peaks=unresolved)
+        else:
+            require_convergence(result.case, result.response)
+            yield result
+
+
+def _on_finer_grid(
+    solve: Solver, batch: Batch, refinements: Sequence[list[Peak]]
+) -> LoadCaseResult | None:
+    """Solve one load case again, on a grid that also resolves the peaks of its last solution.
+
+    The result is None if that is unnecessary or fails. A peak that remains gives an alert.
+    """
+    if not refinements[-1] or batch.settings.frequencies or len(refinements) > MAX_REFINEMENTS:
+        return None
+    peaks = list(chain(*refinements))
+    omega = load_case_grid(batch.point, batch.cases[0].seas, batch.settings, peaks)
+    try:
+        return next(solve_accurately(solve, replace(batch, omega=omega), refinements))
+    except ModelError:
+        return None
+
+
+def _with_confirmed_peaks(
+    refined: LoadCaseResult, peaks: list[Peak], std: np.ndarray
+) -> LoadCaseResult:
+    """Drop unresolved peaks where another grid had no peak and the same standard deviations (c,).
+
+    Three values between two cancellation frequencies of the wave excitation can resemble a narrow
+    resonance. Unlike a resonance, they do so on one grid only.
+    """
+    if refined.response.failure:
+        return refined
+    agrees = np.isclose(refined.all_statistics.std**2, std**2, rtol=PEAK_TOLERANCE, atol=0.0)
+    before = [peak.frequency for peak in peaks]
+    confirmed = tuple(
+        peak
+        for peak in refined.unresolved_peaks
+        if not agrees[peak.channel] or np.isclose(before, peak.frequency, rtol=SAME_PEAK).any()
+    )
+    return replace(refined, unresolved_peaks=confirmed)
+
+
+def require_convergence(case: LoadCase, response: Response) -> None:
+    """Raise ModelError with the forces that have not converged."""
+    if not response.converged:
+        raise ModelError(
+            f"{case_label(case)}: {response.failure}. Increase the number of iterations"
+            " (MaxIter), or add damping to motions that have none."
+        )

@@ -1,0 +1,115 @@
+"""Shorter analyses of floaters that share a turbine, for sweeps and optimisations."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+
+import numpy as np
+
+from fowtio.analysis.analyse import batch_response, batch_results
+from fowtio.analysis.batches import Batch
+from fowtio.analysis.excitation import case_excitation, wave_drift
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import (
+    case_label,
+    check_headings,
+    design_points,
+    turbine_model,
+    variant_point,
+)
+from fowtio.analysis.refinement import solve_accurately
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.parked import ParkedTurbine
+from fowtio.errors import ModelError
+from fowtio.study.load_cases import LoadCase
+from model.dynamics.settings import Settings
+from model.loads.channels import stack_outputs
+from model.loads.statistics import statistics
+from model.system.designs import solve_designs
+
+
+def analyse_variant(model: Model, reference: LoadCaseResult) -> LoadCaseResult:
+    """Solve the load case of a reference result for another floater, approximately.
+
+    The linearised turbine, the frequency grid and the rotor simulation are those of the reference.
+    The extremes do not cover `locked_rotors`. See `analyse` for the errors.
+    """
+    case = reference.case
+    check_headings(model, [case])
+    point = variant_point(model, reference.point)
+    batch = Batch(
+        model=model,
+        settings=reference.settings,
+        cases=[case],
+        point=point,
+        omega=reference.omega,
+        drift=wave_drift(model, point, case),
+        rotor=reference.rotor,
+    )
+    return next(solve_accurately(_solve_with_borrowed_rotor, batch))
+
+
+def _solve_with_borrowed_rotor(batch: Batch) -> list[LoadCaseResult]:
+    response = batch_response(batch)
+    rotor = batch.rotor and batch.rotor.on_floater(response.take(0))
+    return batch_results(replace(batch, rotor=rotor), response)
+
+
+def analyse_designs(
+    models: Sequence[Model], case: LoadCase, settings: Settings
+) -> list[LoadCaseResult]:
+    """Return what `analyse` gives for each of several floaters, solved as one batch.
+
+    The models may differ in platform, hydrodynamic coefficients, drag, moorings and air gap points.
+    The spectra are not searched for `unresolved_peaks`.
+
+    Raises
+    ------
+    ValueError, FowtioError
+        The models do not meet `can_batch`, or one has no solution; `analyse` tells which and why.
+    """
+    first = models[0]
+    if not can_batch(first, case, settings):
+        raise ValueError(f"{case_label(case)}: these models must be analysed one at a time")
+    points = design_points(models, case, settings)
+    omega = 2 * np.pi * np.array(settings.frequencies)
+    systems = [point.system for point in points]
+    means = [point.mean for point in points]
+    np.linalg.cholesky([mean.stiffness + mean.stiffness.T for mean in means])  # static stability
+    excitation = case_excitation(first, points[0], case, omega)
+    solved = partial(solve_designs, systems, means, excitation, drag=first.options.drag_model)
+    if (response := solved(settings)).unresolved_lines.any():
+        response = solved(settings.with_resolved_lines())
+    if response.failure:
+        raise ModelError(f"{case_label(case)}: {response.failure}")
+    outputs = stack_outputs([point.outputs for point in points])
+    of_designs = statistics(outputs, response, settings.duration, counted=settings.counted)
+    return [
+        LoadCaseResult(
+            model=model,
+            case=case,
+            settings=settings,
+            point=point,
+            response=response.take(k),
+            all_statistics=of_designs.take(k),
+        )
+        for k, (model, point) in enumerate(zip(models, points, strict=True))
+    ]
+
+
+def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
+    """Return whether grid and excitation are independent of the floater; see `analyse_designs`."""
+    second_order = model.drift or model.drift_members or model.sum_forces or model.surface_drag
+    excluded: object = model.closed_loop or second_order or case.current or model.current
+    if isinstance(turbine_model(model, case.operation), ParkedTurbine):
+        # The wind loads and the periodic loads depend on the heel of each floater.
+        excluded = excluded or case.wind_speed or (case.parked or model.standstill).azimuth is None
+    elif model.aerodynamics is not None and isinstance(
+        turbine_model(model, case.operation), ControlledTurbine
+    ):
+        excluded = True
+    damped = model.options.drag_model != "none"  # see added_damping
+    return bool(settings.frequencies and model.mooring and damped and not excluded)
