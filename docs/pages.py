@@ -74,8 +74,7 @@ def _commands() -> Iterator[str]:
     for job, names in JOBS.items():
         yield f"\n## {job}"
         for name in names:
-            for part, one in getattr(commands[name], "commands", {"": commands[name]}).items():
-                yield from _command(f"fowtio {name} {part}".strip(), one)
+            yield from _command(f"fowtio {name}", commands[name])
 
 
 def _command(name: str, command) -> Iterator[str]:

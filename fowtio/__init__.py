@@ -28,7 +28,6 @@ from __future__ import annotations
 import ast
 import importlib
 import importlib.util
-import warnings
 from pathlib import Path
 
 __version__ = "0.4.0"
@@ -46,16 +45,11 @@ def _public_names() -> dict[str, tuple[str, str]]:
 
 
 _PUBLIC = _public_names()
-_ALIASES = {"Case": "Study", "StateEntry": "LoadCase"}  # the names of version 0.3
 __all__ = ["__version__", *sorted(_PUBLIC)]
 
 
 def __getattr__(name: str):
     """Import a public name when it is first used, so that `import fowtio` stays fast."""
-    if name == "loads":
-        warnings.warn("fowtio.loads is now fowtio.channel_loads", DeprecationWarning, stacklevel=2)
-        name = "channel_loads"
-    name = _ALIASES.get(name, name)
     if name not in _PUBLIC:
         raise AttributeError(f"module 'fowtio' has no attribute {name!r}")
     module, attribute = _PUBLIC[name]

@@ -31,25 +31,25 @@ LONG_PAGES = ("couple", "optimisation", "state_space")
 NOT_RUN = (
     r"FILE|SOURCE|HOST:PORT",  # placeholders
     r"\b(published|members|basin|c4)\.fowt|IEA-22",  # measurements and a deck that are not bundled
-    r"^(optimise|database check)",  # many minutes
+    r"^optimise",  # many minutes
     r"operating\.fowt --site|results/site/",  # hundreds of closed-loop load cases, or their results
 )
 SLOW_COMMANDS = (
     r"^(loads|statespace|modes main|validate validation|contour .*--case)",
-    r"^(run (study|spar|lin)/|history|fmu (my_study/oc4_operating|.*--check))",
-    r"^(bem|database (build|info)|linearise|mbc|openfast (?!main))",
+    r"^(run (study|spar|lin)/|simulate study/|fmu (my_study/oc4_operating|.*--check))",
+    r"^(bem|linearise|mbc|openfast (?!main))",
 )
 SHORTER = {  # options that are appended to a command; they override those of the page
     r"^(run|validate|simulate) ": "--no-figures",
     r"--jobs": "--jobs 1",
     r"^linearise": "--wind-speeds 0,18 --azimuths 2",
     r"^openfast (?!main)": "--input-only",
-    r"^database build": "--plan plan.toml",
 }
 # Small versions of the reader's files.
 SMALL_FILES = {
     "hull.toml": 'kind = "spar"\ndiameter = 9.4\ndraft = 120\n'
     "[bem]\nfrequency_count = 4\nheadings = [0]\npanel_size = 12\naround = 8\n",
+    "my_semi.toml": 'kind = "semi"\ndiameter = 17.0\nradius = 40.0\ndraft = 26.0\n',
     "plan.toml": "diameter = [14.0, 20.0, 2]\nradius = [40.0, 40.0, 1]\ndraft = [26.0, 26.0, 1]\n"
     "depths = [inf]\nscaled_frequency = [0.5, 1.5, 2.0, 2.5]\npanels = [1, 1, 1, 1]\naround = 6\n",
     "table.csv": "WindSpeed,Turbulence,Hs,Tp,Hours\n8,B,1.3,8,6000\n18,B,3.6,10.5,2766\n",
@@ -153,9 +153,7 @@ def test_commands_are_valid(name):
     """Every command exists and knows its options; nothing runs."""
     for line, _ in _commands(name):
         words = shlex.split(line)
-        command = get_command(app)
-        while hasattr(command, "commands"):
-            command = command.commands[words.pop(0)]
+        command = get_command(app).commands[words.pop(0)]
         command.make_context(command.name, words)
 
 

@@ -64,11 +64,6 @@ class LoadCaseResult:
     __repr__ = brief_repr
 
     @property
-    def state(self) -> LoadCase:
-        """The name of `case` in version 0.3."""
-        return self.case
-
-    @property
     def omega(self) -> np.ndarray:
         """Frequency grid (n,) of this load case [rad/s]."""
         return self.response.excitation.omega

@@ -5,7 +5,7 @@ from typing import Annotated
 
 import typer
 
-from fowtio.atomic import output_folder
+from fowtio.atomic import inside, output_folder
 from fowtio.cli.options import (
     CASE,
     IMAGES,
@@ -16,19 +16,24 @@ from fowtio.cli.options import (
     number_list,
     option,
     presented,
+    refuse_options,
 )
-from fowtio.report.document import Document, Rows, Verbatim
+from fowtio.report.document import EXPLORER, Document, Verbatim
 
 app = typer.Typer()
 
 
 @app.command(
     epilog=examples(
-        "run my_study/oc4.fowt", "run main.fst -o results/first", "run small.fowt large.fowt"
+        "run my_study/oc4.fowt",
+        "run main.fst -o results/first",
+        "run small.fowt large.fowt",
+        "run my_study/oc4.fowt --explore",
     )
 )
 @presented
 def run(
+    context: typer.Context,
     cases: Annotated[
         list[Path],
         typer.Argument(help="study files (.fowt) or primary files (.fst, .fstf), one or several"),
@@ -39,60 +44,68 @@ def run(
     sheets: Annotated[
         bool, typer.Option("--sheets", help="add RAOs and spectra to the workbook")
     ] = False,
+    explore: Annotated[
+        bool, typer.Option("--explore", help="write only the interactive page, with all sliders")
+    ] = False,
 ) -> Document:
     """Analyse studies: periods, RAOs, responses and loads.
 
     The folder of each study gets a report, a summary workbook and a netCDF file with all RAOs and
     spectra. A farm has no netCDF file.
-    """
-    from fowtio.results.batch import run_studies
 
-    return run_studies(cases, out, figures=figures, images=images, sheets=sheets)
-
-
-@app.command(
-    epilog=examples("explore my_study/oc4.fowt", "explore small.fowt large.fowt -o designs.html")
-)
-@presented
-def explore(
-    cases: Annotated[
-        list[Path], typer.Argument(help="study (.fowt) or deck (.fst), or two of them")
-    ],
-    out: Annotated[
-        Path | None, typer.Option("-o", "--out", help="HTML file; default: named after the study")
-    ] = None,
-) -> Document:
-    """Write an interactive page with sliders for sea state and wind.
-
-    The HTML file needs no network. It shows spectra, loads and the motion of one or two designs.
-    Every slider position is a solved load case, so the values are those of fowtio run.
+    With --explore, the command writes explorer.html for one or two studies. This page has sliders
+    for sea state and wind, and every slider position is a solved load case.
     """
     from fowtio.analysis.assembly import assemble_study
+    from fowtio.results.batch import run_studies
     from fowtio.results.explorer.page import write_explorer
     from fowtio.study.case import load
 
-    path = out or Path(cases[0].stem)
-    path = path if path.suffix in (".html", ".htm") else path.with_name(f"{path.name}.html")
-    page = write_explorer([assemble_study(load(case)) for case in cases], path)
+    if not explore:
+        return run_studies(cases, out, figures=figures, images=images, sheets=sheets)
+    refuse_options(context, "figures images sheets", "--explore writes no report")
+    if len(cases) > 2:
+        raise typer.BadParameter("--explore shows one study or two")
+    folder = output_folder(out, "_and_".join(case.stem for case in cases))
+    page = write_explorer([assemble_study(load(case)) for case in cases], inside(folder, EXPLORER))
     return Document(summary=[Verbatim(str(page))], data={"page": page})
 
 
 @app.command(
-    epilog=examples("modes my_study/oc4.fowt", "modes main.fst --wind-speeds 0,4:24:2 -o campbell")
+    epilog=examples(
+        "modes my_study/oc4.fowt",
+        "modes main.fst --wind-speeds 0,4:24:2 -o campbell",
+        "modes main.fst --tower -o results/tower",
+    )
 )
 @presented
 def modes(
-    case: CASE, wind_speeds: WIND_SPEEDS = None, out: OUT = None, images: IMAGES = False
+    context: typer.Context,
+    case: CASE,
+    wind_speeds: WIND_SPEEDS = None,
+    tower: Annotated[
+        bool, typer.Option("--tower", help="modes of the tower; CASE may be an ElastoDyn file")
+    ] = False,
+    out: OUT = None,
+    images: IMAGES = False,
 ) -> Document:
     """Natural periods, damping ratios and mode shapes.
 
     With -o, a report with the Campbell diagram and a workbook are written.
+
+    With --tower, the modes of the tower are computed by finite elements, and fitted with the
+    polynomials for ElastoDyn's tower file.
     """
     from fowtio.analysis.assembly import assemble_study
     from fowtio.report.folder import write_document
     from fowtio.results.report.assembly import modes_document
     from fowtio.study.case import load
 
+    if tower:
+        from fowtio.results.tower import tower_document, tower_report
+
+        refuse_options(context, "wind_speeds", "--tower gives the modes of a parked turbine")
+        return write_document(tower_document(tower_report(case)), out, images=images)
     speeds = number_list(wind_speeds)
     if min(speeds, default=0) < 0:
         raise typer.BadParameter("wind speeds must be zero or positive")
@@ -105,54 +118,3 @@ def modes(
     return write_document(
         modes_document(assemble_study(study, speeds=speeds or None)), out, images=images
     )
-
-
-@app.command(epilog=examples("history my_study/oc4.fowt --state storm --duration 3600"))
-@presented
-def history(
-    case: CASE,
-    out: Annotated[Path | None, folder_option("results/NAME")] = None,
-    state: Annotated[str | None, option("name of the load case; default: the first")] = None,
-    duration: Annotated[float, option("duration [s]")] = 3600.0,
-    step: Annotated[float | None, option("time step [s]; default: resolves all channels")] = None,
-    seed: Annotated[int, option("seed of the random phases")] = 1,
-) -> Document:
-    """Synthesise time histories of a load case as a CSV file."""
-    from fowtio.results.histories import history_document, write_history
-    from fowtio.study.case import load
-
-    folder = output_folder(out, case.stem)
-    return history_document(write_history(load(case), folder, state, duration, step, seed))
-
-
-@app.command(epilog=examples("tower main.fst", "tower ElastoDyn.dat -o results/tower"))
-@presented
-def tower(
-    deck: Annotated[Path, typer.Argument(help="study, primary file (.fst) or ElastoDyn file")],
-    out: OUT = None,
-    images: IMAGES = False,
-) -> Document:
-    """Natural frequencies and mode shapes of a tower.
-
-    The modes are computed by finite elements, and fitted with the polynomials for ElastoDyn's tower
-    file.
-    """
-    from fowtio.report.folder import write_document
-    from fowtio.results.tower import tower_document, tower_report
-
-    return write_document(tower_document(tower_report(deck)), out, images=images)
-
-
-@app.command(epilog=examples("bench my_study/oc4.fowt"))
-@presented
-def bench(case: CASE) -> Document:
-    """Time the steps of an analysis on this machine.
-
-    The evaluation of the first load case does not include the closed-loop simulation of the rotor.
-    """
-    from fowtio.results.timing import time_study
-
-    timings = time_study(case)
-    rows = [(name, f"{seconds * 1e3:9.2f} ms") for name, seconds in timings.items()]
-    data = {"timings_s": timings, "units": {"timings_s": "s"}}
-    return Document(summary=[Rows(f"timings of {case}", rows)], data=data, ignores_quiet=True)

@@ -6,7 +6,7 @@ from typing import Annotated, Any
 
 import typer
 
-from fowtio.cli.options import examples, option, presented
+from fowtio.cli.options import examples, option, presented, refuse_options
 from fowtio.report.document import Bullets, Document, Verbatim
 
 app = typer.Typer()
@@ -61,10 +61,14 @@ def _reader_options(arguments: dict[str, Any]) -> dict[str, Any]:
         "init my_study --deck main.fst",
         "init my_study --files my_files",
         "init spar --study oc3_spar",
+        "init hulls --example-hulls",
+        "init spar --hull hulls/spar.toml --depth 320",
+        "init semi --hull hulls/semi_pontoons.toml --turbine iea15mw --site sardinia",
     )
 )
 @presented
 def init(
+    context: typer.Context,
     folder: Annotated[Path, typer.Argument(help="new or empty folder")],
     study: Annotated[
         str,
@@ -73,93 +77,76 @@ def init(
             " or table38"
         ),
     ] = "oc4",
-    hydro: Annotated[
-        Path | None, option("hydrodynamic coefficients: file, folder or stem; not with oc4")
-    ] = None,
     deck: Annotated[
         Path | None, option("OpenFAST primary file (.fst): write a study of this deck")
     ] = None,
     files: Annotated[
         Path | None, option("folder of .lin, mooring and coefficient files; with --deck, .lin only")
     ] = None,
-) -> Document:
-    """Write a study for a deck, single files or a bundled example.
-
-    The study is that of your own deck (--deck), of single files without a deck (--files), of the
-    OC4 semisubmersible, or of another reference platform (--study).
-    """
-    from fowtio.analysis.from_files import write_files_study
-    from fowtio.floater.references import start_study
-    from fowtio.study.from_deck import write_deck_study
-
-    if (deck or files) and (hydro or study != "oc4"):
-        raise typer.BadParameter("--study and --hydro cannot be combined with --deck or --files")
-    if deck is not None:
-        written, notes = write_deck_study(deck, folder, files)
-    elif files is not None:
-        written, notes = write_files_study(files, folder)
-    else:
-        written, notes = start_study(folder, study, hydro=hydro)
-    lines = [*(f"note: {note}" for note in notes), str(written)]
-    first = "replace every UNKNOWN in it, then    " if files and not deck else ""
-    lines.append(f"next: {first}fowtio check {written}    fowtio run {written}")
-    return Document(summary=[Verbatim("\n".join(lines))], data={"study": written, "notes": notes})
-
-
-@app.command(
-    epilog=examples(
-        "new",
-        "new spar.toml --depth 320",
-        "new semi_pontoons.toml --turbine iea15mw --site sardinia",
-        "new barge.toml --depth 150 --coefficients bem",
-    )
-)
-@presented
-def new(
-    hull: Annotated[
-        Path | None,
-        typer.Argument(help="hull file (.toml); without one, an example of each family is written"),
-    ] = None,
-    turbine: Annotated[str, option("nrel5mw, dtu10mw, iea15mw or iea22mw")] = "nrel5mw",
+    hull: Annotated[Path | None, option("hull file (.toml): write a study of this hull")] = None,
+    example_hulls: Annotated[
+        bool, typer.Option("--example-hulls", help="write a hull file of each family, and no study")
+    ] = False,
+    turbine: Annotated[str, option("on the hull: nrel5mw, dtu10mw, iea15mw, iea22mw")] = "nrel5mw",
     depth: Annotated[
         float | None, option("water depth [m]; default: of the site, else the hull file")
     ] = None,
     site: Annotated[str | None, option("site (.site, or a name) that gives the load cases")] = None,
     coefficients: Annotated[
-        str, option('quick: approximate, in seconds; bem: by Capytaine (extra "bem")')
+        str,
+        option(
+            'quick: approximate, in seconds; bem: by Capytaine (extra "bem"); database: '
+            "interpolated, for semisubmersibles like OC4"
+        ),
     ] = "quick",
     current: Annotated[
         float, option("current for sizing the mooring, with the maximum thrust [m/s]")
     ] = 0.5,
     jobs: Annotated[int, option("processes for --coefficients bem")] = 2,
-    out: Annotated[
-        Path | None,
-        typer.Option("-o", "--out", help="new folder; default: named after the hull file"),
-    ] = None,
 ) -> Document:
-    """Write a study from the dimensions of a hull.
+    """Write a study for a deck, single files, a hull or a bundled example.
 
-    The study includes ballast, mooring, hydrodynamic coefficients and an OpenFAST deck. Without a
-    hull file, the command writes example hull files of all four families.
+    The study is that of your own deck (--deck), of single files without a deck (--files), of the
+    OC4 semisubmersible, or of another reference platform (--study).
+
+    From the dimensions of a hull (--hull), the command determines ballast, mooring, hydrodynamic
+    coefficients and cost, and writes the study with an OpenFAST deck.
     """
+    from fowtio.analysis.from_files import write_files_study
     from fowtio.floater.from_hull import new_study
-    from fowtio.floater.report import new_document, write_examples
+    from fowtio.floater.references import start_study
+    from fowtio.floater.report import examples_document, new_document
+    from fowtio.study.from_deck import write_deck_study
 
-    if hull is None:
-        files = [str(file) for file in write_examples(out or Path())]
-        advice = f"next: edit one of them, then    fowtio new {files[0]} --depth 320"
-        return Document(summary=[Verbatim("\n".join([*files, advice]))], data={"hulls": files})
-    written = new_study(
-        hull,
-        out,
-        turbine=turbine,
-        depth=depth,
-        site=site,
-        coefficients=coefficients,
-        current=current,
-        jobs=jobs,
-    )
-    return new_document(written)
+    if sum(map(bool, (study != "oc4", deck or files, hull, example_hulls))) > 1:
+        raise typer.BadParameter(
+            "give only one of --study, --deck or --files, --hull and --example-hulls"
+        )
+    if hull is not None:
+        new = new_study(
+            hull,
+            folder,
+            turbine=turbine,
+            depth=depth,
+            site=site,
+            coefficients=coefficients,
+            current=current,
+            jobs=jobs,
+        )
+        return new_document(new)
+    refuse_options(context, "turbine depth site coefficients current jobs", "it needs --hull")
+    if example_hulls:
+        return examples_document(folder)
+    if deck is not None:
+        written, notes = write_deck_study(deck, folder, files)
+    elif files is not None:
+        written, notes = write_files_study(files, folder)
+    else:
+        written, notes = start_study(folder, study)
+    lines = [*(f"note: {note}" for note in notes), str(written)]
+    first = "replace every UNKNOWN in it, then    " if files and not deck else ""
+    lines.append(f"next: {first}fowtio check {written}    fowtio run {written}")
+    return Document(summary=[Verbatim("\n".join(lines))], data={"study": written, "notes": notes})
 
 
 @app.command(

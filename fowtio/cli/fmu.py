@@ -1,4 +1,4 @@
-"""Commands that export and simulate FMUs."""
+"""Commands that export FMUs, and simulate them or a study."""
 
 from pathlib import Path
 from typing import Annotated
@@ -6,7 +6,15 @@ from typing import Annotated
 import typer
 
 from fowtio.atomic import output_folder
-from fowtio.cli.options import CASE, DECK_LIBRARIES, examples, folder_option, option, presented
+from fowtio.cli.options import (
+    CASE,
+    DECK_LIBRARIES,
+    examples,
+    folder_option,
+    option,
+    presented,
+    refuse_options,
+)
 from fowtio.progress import log
 from fowtio.report.document import Document
 
@@ -82,12 +90,19 @@ def fmu(
 
 
 @app.command(
-    epilog=examples("simulate oc4.fmu --start Sea.Hs=3", "simulate oc4.fmu --elevation main.outb")
+    epilog=examples(
+        "simulate my_study/oc4.fowt --state storm",
+        "simulate oc4.fmu --start Sea.Hs=3",
+        "simulate oc4.fmu --elevation main.outb",
+    )
 )
 @presented
 def simulate(
-    path: Annotated[Path, typer.Argument(help="FMU file")],
+    context: typer.Context,
+    path: Annotated[Path, typer.Argument(help="study (.fowt), primary file (.fst) or FMU (.fmu)")],
     out: Annotated[Path | None, folder_option("results/NAME")] = None,
+    state: Annotated[str | None, option("load case of a study; default: the first")] = None,
+    seed: Annotated[int, option("seed of the random phases of a study")] = 1,
     elevation: Annotated[
         Path | None, option("OpenFAST output (.outb, .out) whose waves and wind drive the FMU")
     ] = None,
@@ -99,9 +114,11 @@ def simulate(
     ] = None,
     allow_deck_libraries: DECK_LIBRARIES = False,
     duration: Annotated[
-        float | None, option("duration [s]; default: 600, or that of the OpenFAST output")
+        float | None, option("duration [s]; default: 3600; of an FMU, 600 or as --elevation")
     ] = None,
-    step: Annotated[float | None, option("time step [s]; default: 0.1")] = None,
+    step: Annotated[
+        float | None, option("time step [s]; default: resolves all channels; of an FMU, 0.1")
+    ] = None,
     discard: Annotated[
         float | None, option("start that is not compared [s]; default: 2000, at most half")
     ] = None,
@@ -110,10 +127,25 @@ def simulate(
     ] = None,
     figures: Annotated[bool, option("draw figures")] = True,
 ) -> Document:
-    """Simulate an FMU and compare it with an OpenFAST simulation."""
+    """Write time histories of a study or an FMU.
+
+    The histories of a study are synthesised for one load case. An FMU is simulated, and can be
+    compared with an OpenFAST simulation.
+    """
+    folder = output_folder(out, path.stem)
+    if path.suffix.lower() in (".fowt", ".fst", ".fstf"):
+        from fowtio.results.histories import history_document, write_history
+        from fowtio.study.case import load
+
+        of_fmu = "elevation controller library allow_deck_libraries discard start"
+        refuse_options(context, of_fmu, "it needs an FMU")
+        duration = 3600.0 if duration is None else duration
+        return history_document(write_history(load(path), folder, state, duration, step, seed))
+
     from fowtio.fmu.report import simulation_document, write_simulation
     from fowtio.fmu.simulation.simulate import simulate_fmu, start_values
 
+    refuse_options(context, "state seed", "it needs a study; an FMU takes --start")
     log.info("simulating")
     simulation = simulate_fmu(
         path,
@@ -126,5 +158,5 @@ def simulate(
         discard=discard,
         allow_deck_libraries=allow_deck_libraries,
     )
-    files = write_simulation(simulation, output_folder(out, path.stem), figures=figures)
+    files = write_simulation(simulation, folder, figures=figures)
     return simulation_document(simulation, files)

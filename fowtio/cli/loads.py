@@ -78,7 +78,6 @@ def contour(
     return write_document(contours_document(contours), out, figures=figures, images=images)
 
 
-@app.command("fatigue", hidden=True)
 @app.command(
     epilog=examples(
         "loads my_study/oc4.fowt --site fino1",

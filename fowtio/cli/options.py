@@ -95,3 +95,15 @@ def presented(function: Callable[..., Document]) -> Callable[..., None]:
     command.__name__, command.__doc__ = function.__name__, function.__doc__
     command.__annotations__ |= function.__annotations__
     return command
+
+
+def refuse_options(context: typer.Context, names: str, reason: str) -> None:
+    """Raise a usage error if one of some options, separated by spaces, was given.
+
+    A command that does several jobs calls this for the options that the chosen job would ignore.
+    """
+    for parameter in context.command.params:
+        if parameter.name in names.split():
+            source = context.get_parameter_source(parameter.name)
+            if source is not None and source.name == "COMMANDLINE":
+                raise typer.BadParameter(reason, param=parameter)

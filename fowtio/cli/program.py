@@ -19,19 +19,35 @@ from fowtio.errors import CheckError, FowtioError
 from fowtio.report.terminal import accept_any_encoding
 
 JOBS = {
-    "Set up a study and read files": ("init", "new", "check", "convert"),
-    "Analyse": ("run", "modes", "history", "explore", "tower", "bench"),
+    "Set up a study and read files": ("init", "check", "convert"),
+    "Analyse": ("run", "modes", "simulate"),
     "Linearise with OpenFAST": ("linearise", "mbc"),
     "Validate and calibrate": ("validate", "openfast", "compare", "calibrate"),
     "Site conditions and design loads": ("contour", "loads"),
-    "Design a hull": ("bem", "database", "cost", "optimise"),
-    "Export for co-simulation and control design": ("fmu", "simulate", "statespace"),
+    "Design a hull": ("bem", "optimise"),
+    "Export for co-simulation and control design": ("fmu", "statespace"),
 }
-_RESUMABLE = ("bem", "database build", "linearise", "loads", "openfast", "optimise")
+REPLACEMENTS = {  # of the commands that earlier versions had
+    "new": "fowtio init FOLDER --hull HULL.toml",
+    "semi": "fowtio init FOLDER --hull HULL.toml --coefficients database",
+    "tower": "fowtio modes DECK --tower",
+    "explore": "fowtio run STUDY --explore",
+    "history": "fowtio simulate STUDY",
+    "fatigue": "fowtio loads",
+    "database": "fowtio bem --database, or fowtio init --hull HULL.toml --coefficients database",
+    "cost": "fowtio check FILE.cost; fowtio init --hull and fowtio optimise print the cost items",
+    "bench": "make bench in a clone of the repository",
+}
+_RESUMABLE = ("bem", "linearise", "loads", "openfast", "optimise")
 
 
 class _CommandsByJob(TyperGroup):
-    """Lists the commands in the sections of `JOBS`."""
+    """Lists the commands in the sections of `JOBS`, and names the successors of removed ones."""
+
+    def resolve_command(self, ctx: Any, args: list[str]) -> Any:
+        if args[0] in REPLACEMENTS:
+            ctx.fail(f"The command {args[0]} was removed. Use {REPLACEMENTS[args[0]]}.")
+        return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: Any, formatter: Any) -> None:
         width = max(len(name) for name in self.commands)
@@ -119,7 +135,7 @@ def _defer_garbage_collection() -> None:
 
 def _after_interruption(arguments: list[str]) -> str:
     """Return what an interrupted command leaves behind."""
-    if any(arguments[: len(words)] == words for words in map(str.split, _RESUMABLE)):
+    if arguments and arguments[0] in _RESUMABLE:
         return "the same command continues from what is finished"
     return "no incomplete files are left"
 

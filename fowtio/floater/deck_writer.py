@@ -5,7 +5,6 @@ The files of the bundled example serve as the form; values and tables are replac
 
 from __future__ import annotations
 
-import os
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -15,7 +14,7 @@ import numpy as np
 
 from fowtio.atomic import copy_path, inside, write_file
 from fowtio.errors import ModelError
-from fowtio.floater.turbine import MATRICES, TURBINES, read_turbine
+from fowtio.floater.turbine import TURBINES, read_turbine
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.mooring.map import write_map
 from fowtio.formats.mooring.moordyn import write_moordyn
@@ -31,9 +30,14 @@ from model.mooring.system import MooringSystem
 from model.structure.turbine import RigidBody
 
 _MAX_SEGMENTS = 20  # of a line in MoorDyn
-STORM = ("storm", 0.0, None, "jonswap", 7.0, 12.0)
-WHITE_NOISE = ("white_noise", 0.0, None, "white_noise", 1.766352, None)  # 2 m²/Hz over 0.195 Hz
-LINEARISED = "oc4_deepcwind/linearisation/turbine"
+WHITE_NOISE = {  # the first load case of a study; 2 m²/Hz over 0.195 Hz
+    "name": "white_noise",
+    "wind_speed": 0.0,
+    "turbulence": None,
+    "spectrum": "white_noise",
+    "significant_height": 1.766352,
+    "peak_period": None,
+}
 OPERATION = ("ServoDyn.dat", "DISCON.IN", "rotor.txt", "AeroDyn*.dat", "Airfoil*.dat")
 _RUNNING = "FlapDOF1 FlapDOF2 EdgeDOF GenDOF TwFADOF1 TwFADOF2 TwSSDOF1 TwSSDOF2"
 
@@ -52,24 +56,18 @@ class DeckPlan:
         The platform without turbine.
     members : sequence of Member
         Cylinders with drag.
-    added_stiffness, added_damping : (6, 6) array, optional
+    added_stiffness : (6, 6) array, optional
         Of HydroDyn.
     tower_modes : (4, 5) array, optional
         Coefficients of x² ... x⁶ in the order of TOWER_MODES; by default those of the turbine.
-    linearisations : sequence of (float, str)
-        Wind speeds [m/s] and their folders in LINEARISED; without any the turbine's matrices are
-        used.
-    cases : sequence of tuple or dict
-        Name, wind speed [m/s], turbulence class, wave spectrum, significant height [m] and peak
-        period [s] of the load cases beside white noise; or rows of the study file by key.
+    cases : sequence of dict
+        The load cases beside white noise, as rows of the study file by key.
     options : mapping
         Further values of the study file by key.
     operating : bool
         Whether the deck has aerodynamics and the turbine's controller.
-    hull_file : str, optional
-        Hull file of the reference data, for hulls that the members do not show.
-    published : sequence of (str, float)
-        Published natural periods [s] by mode.
+    hull_file : Path, optional
+        Copied beside the study, for hulls that the members do not show.
     """
 
     name: str
@@ -80,14 +78,11 @@ class DeckPlan:
     members: Sequence[Member]
     mooring: MooringSystem
     added_stiffness: np.ndarray | None = None
-    added_damping: np.ndarray | None = None
     tower_modes: np.ndarray | None = None
-    linearisations: Sequence[tuple[float, str]] = ()
-    cases: Sequence[tuple | dict] = (STORM,)
+    cases: Sequence[dict] = ()
     options: Mapping[str, Any] = field(default_factory=dict)
     operating: bool = False
-    hull_file: str | None = None
-    published: Sequence[tuple[str, float]] = ()
+    hull_file: Path | None = None
 
 
 def floater_plan(
@@ -160,7 +155,9 @@ def write_deck(plan: DeckPlan, folder: str | Path) -> Path:
     title = f"{TURBINES[plan.turbine][1]} on {plan.title}, {turbine}, JONSWAP sea"
     write_file(inputs / f"{plan.name}.fst", _titled(main, title))
     study = folder / f"{plan.name}.fowt"
-    write_file(study, _study(plan, folder))
+    write_file(study, _study(plan))
+    if plan.hull_file:
+        copy_path(plan.hull_file, inside(folder, "hull.toml"))
     return study
 
 
@@ -235,9 +232,8 @@ def _hydrodyn(plan: DeckPlan, text: str) -> str:
             "NExctnHdg": str(len(hydro.heading) - 1),
         },
     )
-    for name, matrix in (("AddCLin", plan.added_stiffness), ("AddBLin", plan.added_damping)):
-        if matrix is not None:
-            text = set_matrix(text, name, np.asarray(matrix))
+    if plan.added_stiffness is not None:
+        text = set_matrix(text, "AddCLin", plan.added_stiffness)
     joints, members, coefficients, sections, axial = _member_tables(plan.members)
     for count, rows in (
         ("NAxCoef", axial),
@@ -279,46 +275,15 @@ def _member_tables(plan_members: Sequence[Member]):
     return joints, members, coefficients, sections, axial
 
 
-def _study(plan: DeckPlan, folder: Path) -> str:
+def _study(plan: DeckPlan) -> str:
     """Return the text of the study file."""
     values = {
         "deck": Path("input") / f"{plan.name}.fst",
         "low_frequency_excitation": "hydrostatic",
         **plan.options,
     }
-    if plan.linearisations:
-        location = _data_path(LINEARISED, folder, "linearisation")
-        values["dofs"] = "7"  # the files hold no other tower mode
-        values["linearisations"] = [
-            {
-                "wind_speed": speed,
-                "files": f"{location}/{name}/m.*.lin",
-                "deck": Path(location) / name / "turbine.fst",
-            }
-            for speed, name in plan.linearisations
-        ]
-    elif not plan.operating:
-        source = f"{TURBINES[plan.turbine][0]}/{MATRICES}"
-        values["turbine"] = Path(_data_path(source, folder, f"input/{MATRICES}"))
     if plan.hull_file:
-        values["hull"] = Path(_data_path(plan.hull_file, folder, "hull.toml"))
-    names = ("name", "wind_speed", "turbulence", "spectrum", "significant_height", "peak_period")
-    noise, *rows = [
-        row if isinstance(row, dict) else dict(zip(names, row, strict=True))
-        for row in (WHITE_NOISE, *plan.cases)
-    ]
-    replaced = any(row["name"] == noise["name"] for row in rows)
-    values["states"] = rows if replaced else [noise, *rows]
-    if plan.published:
-        values["published"] = [{"mode": mode, "period": s} for mode, s in plan.published]
+        values["hull"] = Path("hull.toml")
+    has_noise = any(row["name"] == WHITE_NOISE["name"] for row in plan.cases)
+    values["states"] = list(plan.cases) if has_noise else [WHITE_NOISE, *plan.cases]
     return form_text(STUDY_FILE, f"{TURBINES[plan.turbine][1]} on {plan.title}", values)
-
-
-def _data_path(data: str, folder: Path, location: str) -> str:
-    """Return the relative path to reference data; they are copied unless the study is bundled."""
-    root = case_folder("").resolve()
-    if folder.resolve().is_relative_to(root):
-        return Path(os.path.relpath(root / data, folder.resolve())).as_posix()
-    if not (folder / location).exists():
-        copy_path(root / data, inside(folder, location))
-    return location

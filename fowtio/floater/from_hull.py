@@ -12,7 +12,7 @@ import numpy as np
 from fowtio.atomic import atomic_folder, inside, safe_name
 from fowtio.errors import FowtioError, ModelError
 from fowtio.floater.bem.quick import quick_coefficients
-from fowtio.floater.bem.sources import HydroSource, bem_coefficients
+from fowtio.floater.bem.sources import HydroSource, bem_coefficients, database_coefficients
 from fowtio.floater.deck_writer import DeckPlan, floater_plan, write_deck
 from fowtio.floater.hull_moorings import leg_length, leg_stiffness, propose_moorings, water_load
 from fowtio.floater.load_cases import initial_cases
@@ -21,13 +21,15 @@ from fowtio.progress import entry_point, log
 from fowtio.study.hull import HullFile, read_hull
 from fowtio.study.site import load_site
 from model.conventions import weight_stiffness
+from model.design.cost import CostItem, floater_cost
 from model.design.floater import Floater, float_hull
 from model.design.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.mooring.system import mooring_state
 from model.structure.tower_fe import bending_modes, fit_polynomials, with_modes
 from model.structure.turbine import platform_matrices, rotor_nacelle
 
-COEFFICIENTS = ("quick", "bem")
+COEFFICIENTS = ("quick", "bem", "database")
 _MAX_HEEL = np.radians(10.0)
 _MIN_CLEARANCE = 10.0  # m between keel and seabed
 
@@ -71,6 +73,13 @@ class NewStudy:
         """Length of the two legs in which a line ends at the hull [m]."""
         return leg_length(self.hull, self.moorings, self._missing_yaw_stiffness)
 
+    @cached_property
+    def account(self) -> tuple[CostItem, ...]:
+        """Cost items at the default prices, with anchors for the steady load."""
+        moorings = self.moorings
+        loaded = mooring_state(moorings.mooring, [moorings.offset, 0.0, 0.0, 0.0, 0.0, 0.0])
+        return floater_cost(self.platform, moorings.sections, moorings.kind, loaded)
+
     @property
     def notes(self) -> tuple[str, ...]:
         """What a designer should check."""
@@ -110,7 +119,7 @@ class NewStudy:
             added_stiffness=legs,
             tower_modes=with_modes(structure.tower, fit_polynomials(shapes)).modes,
             operating=True,
-            hull_file=str(file.path.resolve()) if file.kind == "barge" else None,
+            hull_file=file.path.resolve() if file.kind == "barge" else None,
         )
 
     @cached_property
@@ -159,8 +168,8 @@ def new_study(
         Of the water [m]; by default that of the site, else of the hull file.
     site : str, optional
         Site file, or name of one that comes with fowtio, for the load cases.
-    coefficients : {"quick", "bem"}
-        Hydrodynamic coefficients in seconds, or by Capytaine.
+    coefficients : {"quick", "bem", "database"}
+        Hydrodynamic coefficients in seconds, by Capytaine, or from the bundled database.
     current : float
         At the surface, together with the greatest thrust [m/s].
     jobs : int
@@ -176,11 +185,11 @@ def new_study(
     >>> made = fowtio.new_study("validation/sites/barge_5mw.toml", "barge", depth=150.0)
     """
     if coefficients not in COEFFICIENTS:
-        raise ModelError(f"coefficients is {coefficients!r}; use {' or '.join(COEFFICIENTS)}")
+        raise ModelError(f"coefficients is {coefficients!r}; use one of {', '.join(COEFFICIENTS)}")
     folder = Path(folder) if folder is not None else inside(".", safe_name(Path(path).stem))
     resumable = {folder / "solved"}  # of an interrupted run with Capytaine
     if folder.exists() and (not folder.is_dir() or set(folder.iterdir()) - resumable):
-        raise FowtioError(f"{folder} exists and is not empty; name a new folder with -o")
+        raise FowtioError(f"{folder} exists and is not empty; name a new folder")
     location, machine = None if site is None else load_site(site), read_turbine(turbine)
     cases = initial_cases(machine.rated_wind, machine.structure.hub_height, location)
     depth = depth or (location.depth if location else None)
@@ -191,6 +200,8 @@ def new_study(
         new = replace(
             new, source=partial(bem_coefficients, file=new.hull, folder=folder, jobs=jobs)
         )
+    elif coefficients == "database":
+        new = replace(new, source=partial(database_coefficients, **new.hull.water))
     with atomic_folder(folder) as temporary:
         log.info("hydrodynamic coefficients")
         write_deck(replace(new.plan, cases=cases), temporary)

@@ -1,4 +1,4 @@
-"""The output of the command `new`."""
+"""The output of `fowtio init` for hull files."""
 
 from __future__ import annotations
 
@@ -12,43 +12,47 @@ from fowtio.floater.from_hull import NewStudy
 from fowtio.floater.turbine import TURBINES
 from fowtio.report.document import Bullets, Document, Rows, Verbatim
 from fowtio.resources import template_folder
+from model.design.cost import total_cost
 
 FAMILIES = ("spar", "semi", "semi_pontoons", "barge", "tlp")
 
 
-def write_examples(folder: str | Path = ".") -> list[Path]:
-    """Write a commented hull file of every family.
+def examples_document(folder: Path) -> Document:
+    """Write a commented hull file of every family, and return their names.
 
     Raises
     ------
     FowtioError
         When one of them exists.
     """
-    folder = Path(folder)
     files = [folder / f"{family}.toml" for family in FAMILIES]
     if present := [str(file) for file in files if file.exists()]:
-        raise FowtioError(f"{', '.join(present)} exists already; name another folder with -o")
+        raise FowtioError(f"{', '.join(present)} exists already; name another folder")
     for file in files:
         copy_path(template_folder("hulls") / file.name, file)
-    return files
-
-
-def new_document(new: NewStudy) -> Document:
-    """Return the masses, stability and moorings of a new study."""
-    rows, data = quantity_rows(_quantities(new))
+    advice = f"next: edit one of them, then    fowtio init spar --hull {files[0]} --depth 320"
     return Document(
-        title=f"{TURBINES[new.turbine.name][1]} on {new.hull.title}, {new.hull.bem['depth']:g} m",
-        summary=[rows, Bullets("Notes", new.notes)],
-        closing=[Verbatim(f"{new.study}\nnext: fowtio run {new.study}")],
-        data={"study": new.study, **data},
+        summary=[Verbatim("\n".join(map(str, [*files, advice])))], data={"hulls": files}
     )
 
 
-def quantity_rows(quantities: list[tuple[str, str, float, str]]) -> tuple[Rows, dict]:
-    """Return the rows and the data of quantities with key, label, value and unit."""
+def new_document(new: NewStudy) -> Document:
+    """Return the masses, stability, moorings and cost of a new study."""
+    quantities = _quantities(new)
     rows = Rows("", [(label, f"{value:.5g} {unit}") for _, label, value, unit in quantities])
-    values = {key: value for key, _, value, _ in quantities}
-    return rows, {**values, "units": {key: unit for key, _, _, unit in quantities}}
+    costs = {item.name: item.cost for item in new.account} | {"Total": total_cost(new.account)}
+    cost_rows = [(name, f"{cost / 1e6:.3f} M€") for name, cost in costs.items()]
+    return Document(
+        title=f"{TURBINES[new.turbine.name][1]} on {new.hull.title}, {new.hull.bem['depth']:g} m",
+        summary=[rows, Rows("Cost at the default prices", cost_rows), Bullets("Notes", new.notes)],
+        closing=[Verbatim(f"{new.study}\nnext: fowtio run {new.study}")],
+        data={
+            "study": new.study,
+            **{key: value for key, _, value, _ in quantities},
+            "cost": costs,
+            "units": {key: unit for key, _, _, unit in quantities} | {"cost": "EUR"},
+        },
+    )
 
 
 def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:

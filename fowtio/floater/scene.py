@@ -7,12 +7,11 @@ from functools import cached_property
 
 import numpy as np
 
-from fowtio.floater.scene_hull import HullShape, member_hull
+from fowtio.floater.scene_hull import HullShape
 from fowtio.floater.scene_panels import coarsened, joined, lofted, refined
 from model.aero.aerodynamics import Aerodynamics
 from model.aero.tower import TowerDrag
 from model.conventions import about_axis
-from model.design.floater import Floater
 from model.mooring.system import MooringSystem, line_profiles, mooring_state
 from model.strip.shape import MemberShape
 from model.structure.turbine import TurbineStructure
@@ -152,9 +151,3 @@ class Scene:
         sections = chord[:, None, None] * np.stack([x, y, 0 * x], axis=2)
         axis = np.stack([prebend, 0 * span, radius], axis=1)
         return lofted(sections @ about_axis(twist, 2) + axis[:, None])
-
-
-def floater_scene(floater: Floater, structure: TurbineStructure) -> Scene:
-    """Return the scene of a moored hull."""
-    shape, mooring = member_hull(floater.hull.members), floater.mooring
-    return Scene(structure=structure, shape=shape, mooring=mooring, depth=mooring.depth)

@@ -22,8 +22,9 @@ from model.aero.performance import (
     rotor_derivatives,
     rotor_performance,
 )
-from model.conventions import STANDARD_GRAVITY
-from model.design.floater import TurbineMass
+from model.design.floater import Floater, TurbineMass, float_hull
+from model.design.hull import Hull
+from model.design.lines import LineType, spread_mooring
 from model.linearisation.table import TurbineTable, turbine_at
 from model.structure.turbine import TurbineMatrices, TurbineStructure, rotor_nacelle
 
@@ -177,13 +178,26 @@ def ten_megawatt(wind_speed: float = 0.0) -> TurbineMatrices:
         raise ModelError(str(error)) from None
 
 
-@lru_cache(maxsize=1)
-def ten_megawatt_structure() -> TurbineStructure:
-    """Return tower, nacelle and rotor of the 10 MW turbine from its ElastoDyn deck."""
-    return read_elastodyn(turbine_folder() / "input" / "ElastoDyn.dat", STANDARD_GRAVITY).structure
-
-
 def turbine_mass(turbine: TurbineMatrices) -> TurbineMass:
     """Return the mass of a turbine and its centre, from the mass matrix."""
     mass = float(turbine.mass[0, 0])
     return TurbineMass(mass=mass, height=float(turbine.mass[0, 4] / mass))
+
+
+def ten_megawatt_floater(
+    hull: Hull, anchor_radius: float, length: float, *, line: LineType, depth: float, **water: float
+) -> Floater:
+    """Return a hull on a `spread_mooring` under the DTU 10 MW turbine.
+
+    Raises
+    ------
+    ModelError
+        If the hull cannot float upright or the lines do not reach their anchors.
+    """
+    try:
+        mooring = spread_mooring(
+            hull.fairleads, anchor_radius, length, line=line, depth=depth, **water
+        )
+        return float_hull(hull, turbine_mass(ten_megawatt(0.0)), mooring)
+    except ValueError as error:
+        raise ModelError(str(error)) from None

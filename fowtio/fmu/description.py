@@ -223,7 +223,6 @@ def describe(
         Written into the FMU as JSON.
     """
     inside = inside or Inside()
-    spaces = tuple(s for s in spaces if not isinstance(s, ModalForm))  # which version 0.3 needed
     outside = [name for name in spaces[own].inputs if inputs is None or name in inputs]
     outside += [MEASURED_WIND] * (inside.wind_filter is not None)
     signals = _signals(spaces[own], inside, reach is not None)

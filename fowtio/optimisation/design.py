@@ -22,8 +22,7 @@ from fowtio.study.load_cases import LoadCase
 from fowtio.study.optimisation import OptimisationStudy
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.describe import brief_repr
-from model.design.anchors import drag_anchor_mass, suction_pile_size
-from model.design.cost import CostItem, cost_items, total_cost
+from model.design.cost import CostItem, floater_cost, total_cost
 from model.design.energy import PowerCurve, levelised_cost, yearly_energy
 from model.design.floater import Floater
 from model.design.hull import morison_members
@@ -188,24 +187,15 @@ class Design:
     @cached_property
     def account(self) -> tuple[CostItem, ...]:
         """Cost items of hull, lines and anchors. Tendons and taut legs have suction piles."""
-        file, floater, kind = self.study.cost, self.floater, self.foundation.line_kind
-        anchors = floater.anchored
-        load = file.safety * self.moorings(self.study.cost_case).anchor_tension[anchors].max()
-        masses = dict.fromkeys((section.kind for section in self.sections), 0.0)
-        each = floater.mooring.length * floater.mooring.mass_per_length
-        for section, line_mass in zip(self.sections, each.tolist(), strict=True):
-            masses[section.kind] += line_mass
-        if file.anchor == "drag" and kind not in ("tendon", "taut"):
-            anchor, mass = "drag", drag_anchor_mass(load, file.soil)
-        else:
-            soil = "soft_clay" if file.anchor == "drag" else file.soil
-            anchor, mass = "suction pile", suction_pile_size(load, soil)[3]
-        return cost_items(
-            floater.hull.plating,
-            floater.ballast_mass,
-            masses,
-            anchors.sum() * float(mass),
-            anchor=anchor,
+        file = self.study.cost
+        return floater_cost(
+            self.floater,
+            self.foundation.sections,
+            self.foundation.line_kind,
+            self.moorings(self.study.cost_case),
+            anchor=file.anchor,
+            soil=file.soil,
+            safety=file.safety,
             prices=file.prices,
             layout=file.layout,
         )

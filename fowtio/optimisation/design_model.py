@@ -18,6 +18,8 @@ from fowtio.alerts import require_plausible
 from fowtio.analysis.build import build
 from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, copy_path, safe_name, write_file
+from fowtio.deck.deck import read_deck
+from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import ModelError
 from fowtio.floater.bem.database import database_plan, read_database
 from fowtio.floater.bem.sources import (
@@ -30,10 +32,10 @@ from fowtio.floater.bem.sources import (
 from fowtio.floater.deck_writer import DeckPlan, floater_plan, plain, write_deck
 from fowtio.floater.from_hull import NewStudy, propose_study
 from fowtio.floater.load_cases import initial_cases
-from fowtio.floater.references import OC4_SURGE_STIFFNESS, stored_hydro, ten_megawatt_floater
-from fowtio.floater.turbine import MATRICES, read_turbine, turbine_folder
+from fowtio.floater.turbine import MATRICES, read_turbine, ten_megawatt_floater, turbine_folder
 from fowtio.lifetime.fatigue.study import FatigueStudy, fatigue_study
 from fowtio.optimisation.design import Design, Foundation, fatigue_settings
+from fowtio.resources import case_folder
 from fowtio.study.case import load
 from fowtio.study.hull import changed_hull
 from fowtio.study.load_cases import LoadCase, load_case_row
@@ -48,6 +50,7 @@ from model.dynamics.settings import Settings
 from model.hydro.database import HydroDatabase
 from model.values import fingerprint
 
+OC4_SURGE_STIFFNESS = 7.08e4  # N/m, NREL/TP-5000-60601
 _BEM_TABLE = """
 [bem]  # without pontoons and braces, as in the coefficient database
 depth = {depth}
@@ -65,7 +68,7 @@ braces = false
 class DesignModel:
     """Makes the designs of a study. It can be sent to other processes.
 
-    A study with a HullFile takes hull, moorings, coefficients and controller as `fowtio new` does.
+    A study with a HullFile takes hull, moorings, coefficients and controller as `new_study` does.
     Any other takes the semisubmersible and the lines of its cost file, coefficients from the
     database, and the matrices of the DTU 10 MW turbine. From the `Model` on, both are the same.
     """
@@ -160,8 +163,9 @@ class DesignModel:
         options = {"air_gap_points": tuple(map(tuple, hull.deck_points))}
         plan = replace(foundation.plan(), name=name, title=title, options=options)
         with atomic_folder(folder) as temporary:
-            write_file(temporary / "hull.toml", text)
-            return folder / self._write(plan, temporary, list(study.cases.values())).name
+            written = self._write(plan, temporary, list(study.cases.values()))
+            write_file(temporary / "hull.toml", text)  # replaces the copy of the original file
+        return folder / written.name
 
     def site_loads(self, design: Design) -> FatigueStudy | None:
         """Run `fowtio loads` at the site on a design of a hull file; None for other studies."""
@@ -174,7 +178,7 @@ class DesignModel:
         return found
 
     def proposal(self, dimensions: dict[str, float]) -> NewStudy:
-        """Return what `fowtio new` makes of the hull file with other dimensions."""
+        """Return what `fowtio init --hull` makes of the hull file with other dimensions."""
         study = self.study
         assert study.hull is not None
         turbine, depth = read_turbine(study.turbine), study.cost.depth
@@ -242,8 +246,9 @@ class DesignModel:
         if length is None:
             length = float(self._lengths(hull.fairleads, radius, OC4_SURGE_STIFFNESS))
         # These coefficients include the braces. They are those of 200 m of water at any depth.
+        deck = read_deck(case_folder("semi_10mw") / "input" / "semi_10mw.fst")
         hydro = replace(
-            stored_hydro("semi_10mw"), depth=cost.depth, density=cost.density, gravity=cost.gravity
+            deck_hydro(deck), depth=cost.depth, density=cost.density, gravity=cost.gravity
         )
         try:
             foundation = self._moored(hull, partial(with_hydrostatics, hydro=hydro), radius, length)

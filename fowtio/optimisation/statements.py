@@ -218,7 +218,7 @@ def assumptions(result: OptimisationResult) -> list[str]:
     if study.hull is None:
         return [*_of_parametric(result), *common]
     return [
-        f"Every design is made from {study.hull.name} as by `fowtio new`, and solved in closed "
+        f"Every design is made from {study.hull.name} as by `fowtio init`, and solved in closed "
         "loop. Ballast, moorings and legs follow from its dimensions unless the file gives them.",
         f"Fatigue is evaluated in {len(study.fatigue_cases)} load cases with their probabilities.",
         *common,

@@ -131,7 +131,7 @@ def synthesised_series(
         data=np.column_stack([found.elevation, found.wind, data * factors]),
         names=("Wave1Elev", "RotorWind", *found.names),
         units=("m", "m/s", *units),
-        description=f"synthesised response to load case {item.state.name}, seed {seed}",
+        description=f"synthesised response to load case {item.case.name}, seed {seed}",
     )
 
 
@@ -142,7 +142,7 @@ def history_document(history: HistoryFile) -> Document:
     std = {n: np.std(series.channel(n)) / openfast_unit(n, unit)[1] for n, unit in units.items()}
     data = {
         "file": history.file,
-        "state": history.item.state.name,
+        "state": history.item.case.name,
         "units": {"std": units},
         "std": std,
     }

@@ -426,7 +426,7 @@ def tower_document(report: TowerReport) -> Document:
             inputs=[file for file in report.files if file.is_file()],
             cards=_cards(report),
             tables=[frequencies],
-            command=f"fowtio tower {report.path.name} -o results",
+            command=f"fowtio modes {report.path.name} --tower -o results",
         ),
         summary=[frequencies, head, modal, *_polynomials(report), Bullets("Notes", report.notes)],
         sections=[

@@ -53,8 +53,6 @@ MEANING = {
         " and the other statistics directly under a channel are those of the replay"
     ),
     "in_each_record": "the replay of each file",
-    "from_state": "the name of prediction in version 0.3",
-    "in_records": "the name of replay in version 0.3",
     "interval_in_records": (
         "95 % interval of std_error, due to the response that is incoherent with the inputs"
     ),

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, fields
-from operator import attrgetter
 from typing import NamedTuple
 
 import numpy as np
@@ -197,12 +196,6 @@ class ChannelComparison(ChannelErrors):
     def replay(self) -> ChannelErrors:
         """The statistics of the replay alone."""
         return ChannelErrors(**{f.name: getattr(self, f.name) for f in fields(ChannelErrors)})
-
-    # The names and JSON keys of version 0.3
-    from_state = reported(attrgetter("prediction"))
-    in_records = reported(attrgetter("replay"))
-    std_error_state = reported(attrgetter("prediction.std_error"))
-    state_verdict = reported(attrgetter("prediction_verdict"))
 
     verdict = _verdict_on()
     prediction_verdict = _verdict_on(stage=PREDICTION)

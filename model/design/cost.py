@@ -6,12 +6,18 @@ plates are joined by welds as wide as the plates are thick.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from itertools import cycle
 
 import numpy as np
 
+from model.design.anchors import SAFETY, drag_anchor_mass, suction_pile_size
+from model.design.floater import Floater
 from model.design.hull import Plating
+from model.design.station_keeping import Section
+from model.mooring.system import MooringState
 
 # submerged arc welding, double K butt weld (Zhou et al. 2021, in [1] eq. 8.5): minutes per metre at
 # a width in mm
@@ -173,6 +179,51 @@ def cost_items(
     return tuple(
         CostItem(name=name, quantity=quantity, unit=unit, price=price)
         for name, quantity, unit, price in rows
+    )
+
+
+def floater_cost(
+    floater: Floater,
+    sections: Sequence[Section],
+    line_kind: str,
+    loaded: MooringState,
+    *,
+    anchor: str = "drag",
+    soil: str = "mk5_very_soft_clay",
+    safety: float = SAFETY,
+    prices: Prices | None = None,
+    layout: PlateLayout | None = None,
+) -> tuple[CostItem, ...]:
+    """Return the cost items of a moored hull with its anchors.
+
+    Parameters
+    ----------
+    sections : sequence of Section
+        Of one leg, from the anchor to the fairlead.
+    line_kind : {"chain", "wire", "tendon", "taut", "semi_taut"}
+    loaded : MooringState
+        The lines under the load for which the anchors are sized.
+    anchor : {"drag", "pile"}
+        Tendons and taut legs pull upwards, so they have suction piles in any case.
+    """
+    capacity = safety * loaded.anchor_tension[floater.anchored].max()
+    if anchor == "drag" and line_kind not in ("tendon", "taut"):
+        anchor_mass = drag_anchor_mass(capacity, soil)
+    else:
+        anchor_mass = suction_pile_size(capacity, "soft_clay" if anchor == "drag" else soil)[3]
+        anchor = "suction pile"
+    line_masses = floater.mooring.length * floater.mooring.mass_per_length
+    by_material: dict[str, float] = defaultdict(float)
+    for section, mass in zip(cycle(sections), line_masses.tolist()):
+        by_material[section.kind] += mass
+    return cost_items(
+        floater.hull.plating,
+        floater.ballast_mass,
+        by_material,
+        floater.anchored.sum() * float(anchor_mass),
+        anchor=anchor,
+        prices=prices,
+        layout=layout,
     )
 
 

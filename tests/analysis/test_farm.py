@@ -237,9 +237,8 @@ def test_a_deck_that_turns_a_floater_is_refused(folder):
 @pytest.mark.parametrize(
     "command",
     [
-        ["explore"],
-        ["history"],
-        ["bench"],
+        ["run", "--explore"],
+        ["simulate"],
         ["validate"],
         ["fmu"],
         ["statespace"],

@@ -350,9 +350,9 @@ def test_duplicate_load_case_names(study, second, warned):
     assert sum(len(case.seas) for case in model.states) == 2
 
 
-@pytest.mark.parametrize("command", ["openfast", "tower", "linearise"])
+@pytest.mark.parametrize("command", ["openfast", "modes --tower", "linearise"])
 def test_commands_that_need_a_deck_say_so(template, cli, command, tmp_path):
-    result = cli(command, template, "-o", tmp_path / "out")
+    result = cli(*command.split(), template, "-o", tmp_path / "out")
     assert result.code == 1
     assert "needs an OpenFAST deck" in " ".join(result.err.split())
 
@@ -362,8 +362,8 @@ def test_commands_that_need_a_deck_say_so(template, cli, command, tmp_path):
     "command",
     [
         "modes {}",
-        "history {} --state operating --duration 200",
-        pytest.param("explore {}", marks=pytest.mark.slow),
+        "simulate {} --state operating --duration 200",
+        pytest.param("run {} --explore", marks=pytest.mark.slow),
         f"loads {{}} --cases {OC4 / 'load_cases.csv'} --no-figures",
         pytest.param("contour sardinia --case {} --no-figures", marks=pytest.mark.slow),
     ],

@@ -528,7 +528,7 @@ class TestReport:
     def test_text_is_escaped(self, oc4, loads, tmp_path):
         named = _with_study(oc4.model, title="<script>alert(1)</script> & Co")
         item = dataclasses.replace(
-            loads[1], case=dataclasses.replace(loads[1].state, name="<b>bold</b>")
+            loads[1], case=dataclasses.replace(loads[1].case, name="<b>bold</b>")
         )
         text = _page(named, [item], tmp_path)
         assert "<script>alert" not in text

@@ -4,9 +4,11 @@ database's packing.
 
 import json
 import os
+import re
 import subprocess
 import sys
 import zipfile
+from pathlib import Path
 
 import numpy as np
 import pytest
@@ -314,7 +316,7 @@ around = 6
 """
 
 
-def test_build_check_and_info_work_on_any_plan(tmp_path, monkeypatch):
+def test_a_database_of_any_plan_is_built_and_checked(tmp_path, monkeypatch):
     from typer.testing import CliRunner
 
     from fowtio.cli import app
@@ -322,18 +324,18 @@ def test_build_check_and_info_work_on_any_plan(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "plan.toml").write_text(TINY_PLAN)
     built = CliRunner().invoke(
-        app, ["database", "build", "--plan", "plan.toml", "-o", "tiny.nc", "--jobs", "1", "--json"]
+        app, ["bem", "--database", "plan.toml", "-o", "tiny", "--jobs", "1", "--json"]
     )
     assert built.exit_code == 0, built.output
-    assert database_plan("tiny.nc") == read_plan("plan.toml")
-    assert "verified" in CliRunner().invoke(app, ["database", "info", "tiny.nc"]).output
-    found = CliRunner().invoke(
-        app,
-        ["database", "check", "tiny.nc", "--hulls", "1", "--depth", "inf", "--jobs", "1", "--json"],
+    assert database_plan("tiny/semi_database.nc") == read_plan("plan.toml")
+    script = Path(__file__).parents[2] / "validation" / "scripts" / "database_accuracy.py"
+    options = ["--hulls", "1", "--depth", "inf", "--jobs", "1"]
+    done = subprocess.run(
+        [sys.executable, script, "tiny/semi_database.nc", *options], capture_output=True, text=True
     )
-    assert found.exit_code == 3  # two hulls and four frequencies cannot hold 1 %
-    errors = json.loads(found.stdout)["hulls"][0]["errors"]
-    assert max(errors.values()) > 0.01
+    assert done.returncode == 3, done.stderr  # two hulls and four frequencies cannot hold 1 %
+    largest = re.findall(r"[ABX]\d+\s+([\d.]+)", done.stdout.partition("largest")[2])
+    assert max(map(float, largest)) > 1.0
 
 
 @pytest.mark.parametrize(

@@ -11,8 +11,9 @@ import numpy as np
 import pytest
 
 from fowtio.cli import main
+from fowtio.cli.program import REPLACEMENTS
 
-COMMANDS = ("init", "run", "check", "modes", "validate", "bench")
+COMMANDS = ("init", "run", "check", "modes", "validate", "simulate")
 
 
 def document(result):
@@ -61,6 +62,15 @@ def test_every_command_explains_itself(cli, command):
         ("run",),
         ("run", "a.fowt", "--frobnicate"),
         ("modes", "a.fowt", "--wind-speed", "fast"),
+        ("modes", "a.fowt", "--tower", "--wind-speeds", "8"),
+        ("run", "a.fowt", "--explore", "--sheets"),
+        ("run", "a.fowt", "b.fowt", "c.fowt", "--explore"),
+        ("simulate", "a.fowt", "--start", "Sea.Hs=3"),
+        ("simulate", "a.fmu", "--seed", "2"),
+        ("init", "a", "--depth", "200"),
+        ("init", "a", "--hull", "a.toml", "--deck", "a.fst"),
+        ("bem",),
+        ("bem", "a.toml", "--dask", "host:1"),
     ],
 )
 def test_wrong_usage_exits_with_two(cli, arguments):
@@ -68,6 +78,14 @@ def test_wrong_usage_exits_with_two(cli, arguments):
     assert found.code == 2
     assert found.out == ""
     assert found.err
+
+
+@pytest.mark.parametrize("command", REPLACEMENTS)
+def test_a_removed_command_prints_its_replacement(cli, command):
+    result = cli(command, "a.fowt", "--json")
+    assert result.code == 2
+    assert REPLACEMENTS[command] in " ".join(result.err.split())
+    assert f"\n  {command} " not in cli("--help").out
 
 
 # --- init -----------------------------------------------------------------------------------------
@@ -370,11 +388,3 @@ def test_validate_needs_references(cli, trial):
     found = cli("validate", study)
     assert found.code == 1
     assert "names no reference time series" in found.err
-
-
-# --- bench ----------------------------------------------------------------------------------------
-
-
-def test_bench(cli, trial):
-    found = document(cli("bench", trial(), "--json"))
-    assert all(seconds > 0 for seconds in found["timings_s"].values())

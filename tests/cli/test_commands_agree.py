@@ -122,8 +122,8 @@ def test_explore(command, study, expected, tmp_path, monkeypatch):
         "INTENSITIES",
     ):
         monkeypatch.setattr(variations, name, getattr(variations, name)[:1])
-    command("explore")
-    page = Page(tmp_path / "explore.html")
+    command("run", "--explore")
+    page = Page(tmp_path / "run" / "explorer.html")
     for k, name in enumerate(CASES):
         assert_agree(f"explore, {name}", page.statistics(k), expected[name])
     (calmer,) = fowtio.run_study(study, [replace(fowtio.load(study).states[0], turbulence=0.06)])

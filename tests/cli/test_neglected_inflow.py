@@ -21,7 +21,7 @@ def add_column(study, name, unit, value):
     study.write_text("\n".join(lines))
 
 
-@pytest.mark.parametrize("command", ["history --duration 100", "fmu --inputs wind"])
+@pytest.mark.parametrize("command", ["simulate --duration 100", "fmu --inputs wind"])
 def test_shear_is_reported(cli, trial, oc4_folder, tmp_path, command):
     files = oc4_folder / "linearisation/turbine/U11"
     row = f'11.0 "{files}/m.*.lin" "{files}/turbine.fst" auto'

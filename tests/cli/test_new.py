@@ -1,10 +1,39 @@
-"""The command `new`; tests/test_documentation.py runs the tutorial that uses it."""
+"""`fowtio init` for hull files; tests/test_documentation.py runs the tutorial that uses it."""
 
 import json
 
+import pytest
+
+import fowtio
+from fowtio.floater.bem.sources import database_coefficients
+from fowtio.study.hull import read_hull
+
+DATABASE_HULL = """kind = "semi"
+diameter = 17.0
+radius = 40.0
+draft = 26.0
+"""
+
 
 def test_examples_are_written_once(cli, tmp_path):
-    assert json.loads(cli("new", "-o", tmp_path, "--json").out)["hulls"]
-    result = cli("new", "-o", tmp_path)
+    assert json.loads(cli("init", tmp_path, "--example-hulls", "--json").out)["hulls"]
+    result = cli("init", tmp_path, "--example-hulls")
     assert result.code == 1
     assert "exists already" in result.err
+
+
+@pytest.mark.extended
+def test_a_hull_of_the_database_gets_its_coefficients_and_its_cost(cli, tmp_path):
+    hull = tmp_path / "semi.toml"
+    hull.write_text(DATABASE_HULL)
+    options = "--turbine", "dtu10mw", "--depth", 200, "--coefficients", "database", "--json"
+    result = cli("init", tmp_path / "semi", "--hull", hull, *options)
+    assert result.code == 0, result.err
+    data = json.loads(result.out)
+    expected = database_coefficients(read_hull(hull).hull, depth=200.0)
+    hydro = fowtio.build(data["study"]).hydro
+    assert hydro.added_mass[:, 2, 2] == pytest.approx(expected.added_mass[:, 2, 2], rel=1e-5)
+    total = data["cost"].pop("Total")
+    assert total == pytest.approx(sum(data["cost"].values()))
+    assert data["cost"]["Steel of the hull"] == pytest.approx(500 * data["steel_mass"])  # EUR/t
+    assert data["cost"]["Anchors (drag)"] > 0

@@ -1,5 +1,5 @@
-"""fowtio tower: what it prints, what its JSON holds, what it writes, what it says of files that are
-not a tower's.
+"""`fowtio modes --tower`: what it prints and writes, its JSON document, and what it says of files
+that are not a tower's.
 """
 
 import json
@@ -18,7 +18,7 @@ def test_clamped_frequencies_of_the_dtu_10_mw(cli):
     """OpenFAST gives 0.394 and 2.305 Hz for this tower and rotor-nacelle assembly; within 0.5 %,
     and half of that here.
     """
-    run = cli("tower", DTU, "--json")
+    run = cli("modes", "--tower", DTU, "--json")
     assert run.code == 0
     found = json.loads(run.out)
     for source in (found["clamped"]["frequency_hz"], found["deck_polynomials"]["frequency_hz"]):
@@ -33,7 +33,7 @@ def test_clamped_frequencies_of_the_dtu_10_mw(cli):
 
 
 def test_a_floating_deck_has_both_bases(cli, oc4_folder):
-    found = json.loads(cli("tower", oc4_folder / "input" / "oc4.fst", "--json").out)
+    found = json.loads(cli("modes", "--tower", oc4_folder / "input" / "oc4.fst", "--json").out)
     clamped, floating = (found[k]["frequency_hz"]["tower_fa1"] for k in ("clamped", "floating"))
     # OpenFAST's decay of the tower on this floater
     assert np.isclose(floating, 1 / 2.309, rtol=3e-3)
@@ -45,7 +45,7 @@ def test_polynomials_go_back_into_a_tower_file(cli, tmp_path):
     have the fitted frequencies.
     """
     out = tmp_path / "out"
-    assert cli("tower", DTU, "-o", out, "--quiet").out == ""
+    assert cli("modes", "--tower", DTU, "-o", out, "--quiet").out == ""
     lines = (out / "polynomials_clamped.dat").read_text().splitlines()
     folder = tmp_path / "deck"
     folder.mkdir()
@@ -61,14 +61,16 @@ def test_polynomials_go_back_into_a_tower_file(cli, tmp_path):
         1.0,
         atol=1e-9,
     )
-    again = json.loads(cli("tower", folder / "ElastoDyn.dat", "--json").out)
+    again = json.loads(cli("modes", "--tower", folder / "ElastoDyn.dat", "--json").out)
     for name, hz in again["clamped"]["frequency_hz"].items():
         # a polynomial is not quite the mode
         assert np.isclose(again["deck_polynomials"]["frequency_hz"][name], hz, rtol=1e-3)
 
 
 def test_printed_and_written(cli, tmp_path, oc4_folder):
-    run = cli("tower", oc4_folder / "input" / "oc4.fst", "-o", tmp_path / "out", "--images")
+    run = cli(
+        "modes", "--tower", oc4_folder / "input" / "oc4.fst", "-o", tmp_path / "out", "--images"
+    )
     assert run.code == 0
     for text in (
         "fore-aft 1",
@@ -105,7 +107,7 @@ def test_printed_and_written(cli, tmp_path, oc4_folder):
 def test_files_that_are_no_tower(cli, tmp_path, text, say):
     file = tmp_path / "x.dat"
     file.write_text(text)
-    run = cli("tower", file)
+    run = cli("modes", "--tower", file)
     assert run.code == 1
     assert "error:" in run.err or say in run.err
     assert "Traceback" not in run.err
@@ -117,6 +119,6 @@ def test_a_tower_too_weak_for_its_load(cli, tmp_path):
         (tmp_path / file.name).write_bytes(file.read_bytes())
     tower = tmp_path / "ElastoDyn_Tower.dat"
     tower.write_text(tower.read_text().replace("1   AdjFASt", "1e-3   AdjFASt"))
-    run = cli("tower", tmp_path / "ElastoDyn.dat")
+    run = cli("modes", "--tower", tmp_path / "ElastoDyn.dat")
     assert run.code == 1
     assert "buckles" in run.err

@@ -24,13 +24,12 @@ pytestmark = pytest.mark.extended
 
 COMMANDS = {
     "run": "run {study} --no-figures -o {out}",
-    "history": "history {study} --duration 100 -o {out}",
+    "history": "simulate {study} --duration 100 -o {out}",
     "mbc": "mbc {oc4}/linearisation/free_generator --no-figures -o {out}",
-    "tower": "tower {oc4}/input/oc4.fst -o {out}",
+    "tower": "modes --tower {oc4}/input/oc4.fst -o {out}",
     "init": "init {out}",
     "init of a deck": "init {out} --deck {oc4}/input/oc4.fst",
     "contour": "contour fino1 --no-figures -o {out}",
-    "cost": "cost sardinia --no-figures -o {out}",
     "coefficients": "convert {oc4}/input/hydro/oc4 {out}/a --to wamit",
     "coefficients, netCDF": "convert {oc4}/input/hydro/oc4 {out}/a.nc",
     "moorings, MoorDyn": "convert {oc4}/input/MAP.dat {out}/a.dat --to moordyn --depth 200",
@@ -38,16 +37,16 @@ COMMANDS = {
     "time series, text": "convert {oc4}/reference/decay_heave.outb {out}/a.out",
     "time series, CSV": "convert {oc4}/reference/decay_heave.outb {out}/a.csv",
     "time series, netCDF": "convert {oc4}/reference/decay_heave.outb {out}/a.nc",
-    "figures": "database hull 16 45 20 --figure {out}/a.png",
+    "figures": "modes --tower {oc4}/input/oc4.fst --images -o {out}",
     "bem": "bem {hull} --jobs 1 -o {out}",
     "optimise": "optimise {search} --stage ultimate --jobs 1 -o {out}",
     "simulate": "simulate {fmu} --duration 10 --no-figures -o {out}",
     "statespace": "statespace {study} --no-figures -o {out}",
     "fmu": "fmu {study} -o {out}/a.fmu",
-    "fatigue": "fatigue {oc4}/oc4.fowt --site fino1 --no-figures -o {out}",
+    "loads": "loads {oc4}/oc4.fowt --site fino1 --no-figures -o {out}",
     "validate": "validate {reference} --no-quadratic-drag --no-figures -o {out}",
 }
-SLOW = ("fmu", "statespace", "fatigue", "validate")  # 5 to 15 s before they write
+SLOW = ("fmu", "statespace", "loads", "validate")  # 5 to 15 s before they write
 HULL = """kind = "spar"
 profile = [[4.0, 0.0], [4.0, -12.0]]
 [bem]
@@ -167,14 +166,14 @@ def private(tmp_path, monkeypatch):
     [
         ("run {study}", "results"),
         ("run {study}", "results/trial"),
-        ("history {study}", "results/trial"),
+        ("simulate {study}", "results/trial"),
         ("openfast {study} --input-only", "results/trial_openfast"),
         ("validate {study}", "results"),
         ("bem {hull}", "results/spar_bem"),
         ("bem {hull} -o out", "out/solved"),
-        ("new {hull} --depth 200", "spar"),
+        ("run {study} --explore", "results/trial"),
         ("fmu {study}", "trial.fmu"),
-        ("database build", "database_work"),
+        ("bem --database", "results/database"),
         ("optimise {search}", "results/small"),
         ("optimise {search} --stage ultimate --fresh --jobs 1 -o out", "out/history"),
     ],
@@ -189,13 +188,13 @@ def test_linked_folder_is_refused(cli, places, private, command, link):
 
 def test_examples_do_not_follow_a_dangling_link(cli, private):
     Path("spar.toml").symlink_to(private / "new")
-    assert cli("new").code == 0
+    assert cli("init", ".", "--example-hulls").code == 0
 
 
 def test_load_case_name_stays_in_the_folder(cli, trial, private):
     study = trial()
     study.write_text(study.read_text().replace("\nsea ", "\nx/../../../private/a "))
-    assert cli("history", study, "--duration", 100, "-o", "out").code == 0
+    assert cli("simulate", study, "--duration", 100, "-o", "out").code == 0
     assert [p.suffix for p in Path("out").iterdir()] == [".csv"]
 
 
@@ -204,11 +203,11 @@ def test_planted_report_deletes_nothing(cli, private):
     digest = hashlib.sha256(b"mine").hexdigest()
     names = ["up/ultimate.nc", "../private/ultimate.nc", f"{private}/ultimate.nc", "notes.txt"]
     listed = "|".join([*names, *(f"{digest} {name}" for name in [*names, "earlier.csv"])])
-    Path("cost.html").write_text(f'<meta name="files" content="{listed}">')
+    Path("contour.html").write_text(f'<meta name="files" content="{listed}">')
     Path("up").symlink_to(private)
     Path("notes.txt").write_text("my notes")
     Path("earlier.csv").write_text("mine")
-    assert cli("cost", "sardinia", "--no-figures", "-o", ".").code == 0
+    assert cli("contour", "fino1", "--no-figures", "-o", ".").code == 0
     assert Path("notes.txt").exists()
     assert not Path("earlier.csv").exists()
 

@@ -3,27 +3,31 @@ them.
 """
 
 import json
+from dataclasses import replace
 
 import numpy as np
 import pytest
 
 import fowtio
 from fowtio.analysis.assembly import assemble_study
+from fowtio.deck.turbine.elastodyn import read_elastodyn
 from fowtio.errors import CaseError, FowtioError, ModelError
 from fowtio.floater.bem.database import bundled_path, read_database
 from fowtio.floater.bem.sources import database_coefficients
-from fowtio.floater.references import reference_semi, start_study, ten_megawatt_floater, write_semi
+from fowtio.floater.deck_writer import floater_plan, write_deck
+from fowtio.floater.references import start_study
 from fowtio.floater.turbine import (
     MATRICES,
     ten_megawatt,
-    ten_megawatt_structure,
+    ten_megawatt_floater,
     turbine_folder,
     turbine_mass,
 )
 from fowtio.formats.openfast.edit import set_values
 from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY, TOWER_FORE_AFT
-from model.design.families import semisubmersible
+from model.design.families import oc4, semisubmersible
 from model.design.hull import morison_members
+from model.design.lines import LineType, length_for_stiffness
 from model.environment.airy import wavenumber
 from model.hydro.database import interpolate
 from model.strip.drag import drag_members
@@ -37,16 +41,47 @@ from model.system.assemble import assemble, equilibrium, natural_modes
 
 pytestmark = pytest.mark.extended
 
+# OC4's chain with twice its section, as the thrust is twice that of 5 MW
+CHAIN = LineType(mass_per_length=226.7, diameter=0.1083, axial_stiffness=1.507e9)
+# Studless chain of 0.102 m, which gives the mean offsets of table 32 of the thesis
+TUSCANY_CHAIN = LineType(mass_per_length=207.0, diameter=0.1832, axial_stiffness=9.364e8)
+WIRE = LineType(mass_per_length=76.5, diameter=0.1215, axial_stiffness=1.353e9)  # its table 22
+OPTIMA = {  # diameter, radius and draft; anchor radius; line length; water depth
+    "table31": ((20.0, 45.0, 31.5), 840.0, 825.0, 200.0, TUSCANY_CHAIN),
+    "table34": ((14.5, 44.5, 24.0), 850.0, 845.0, 200.0, TUSCANY_CHAIN),
+    "table38": ((14.0, 45.0, 24.5), 810.0, 850.0, 370.0, WIRE),
+}
+
 
 @pytest.fixture(scope="module")
 def database():
     return read_database()
 
 
-def design(depth=200.0):
-    return ten_megawatt_floater(
-        semisubmersible(diameter=17.0, radius=40.0, draft=26.0), depth=depth
-    )
+def design(diameter=17.0):
+    hull = semisubmersible(diameter=diameter, radius=40.0, draft=26.0)
+    return ten_megawatt_floater(hull, 837.6, 835.0, line=CHAIN, depth=200.0)
+
+
+def upscaled_semi():
+    """OC4 for 10 MW, with OC4's anchor radius and surge stiffness."""
+    hull = oc4(2.0, central_diameter=8.3)
+    length = length_for_stiffness(hull.fairleads, 837.6, 7.08e4, line=CHAIN, depth=200.0)
+    return ten_megawatt_floater(hull, 837.6, float(length), line=CHAIN, depth=200.0)
+
+
+def optimum(name):
+    size, anchor_radius, length, depth, line = OPTIMA[name]
+    hull = semisubmersible(*size)
+    return ten_megawatt_floater(hull, anchor_radius, length, line=line, depth=depth)
+
+
+def write_semi(semi, folder, hydro, wind_speeds=(11.4, 25.0)):
+    sea = {"spectrum": "jonswap", "significant_height": 4.0, "peak_period": 9.0}
+    cases = [{"name": f"U{u:g}", "wind_speed": u, "turbulence": "B", **sea} for u in wind_speeds]
+    plan = floater_plan(semi, hydro, "dtu10mw", "semi", "a test")
+    options = {"turbine": turbine_folder() / MATRICES}
+    return write_deck(replace(plan, cases=cases, options=options), folder)
 
 
 def semi_hydro(semi, database=None):
@@ -85,7 +120,8 @@ def test_thrust_follows_the_tabulated_operating_points():
 
 def test_parked_matrices_equal_those_of_the_structural_deck():
     # 17 and 20 nodes in the linearisation against 51 and 79 in the deck: 2e-4 of the largest
-    deck, table = structural_matrices(ten_megawatt_structure()), ten_megawatt(0.0)
+    elastodyn = read_elastodyn(turbine_folder() / "input" / "ElastoDyn.dat", STANDARD_GRAVITY)
+    deck, table = structural_matrices(elastodyn.structure), ten_megawatt(0.0)
     for name in ("mass", "stiffness"):
         a, b = getattr(deck, name), getattr(table, name)
         scale = np.sqrt(np.abs(np.outer(np.diag(b), np.diag(b)))) + 1e-9
@@ -112,22 +148,20 @@ def test_optima_of_the_source_have_their_mean_position():
         ("table34", 1.967, 21.39, 0.02),
         ("table38", 2.00, 20.26, 0.08),
     ):
-        mean = equilibrium(semi_system(reference_semi(name), 11.0))
+        mean = equilibrium(semi_system(optimum(name), 11.0))
         assert np.degrees(mean.offset[4]) == pytest.approx(pitch, rel=0.03)
         assert mean.offset[0] == pytest.approx(surge, rel=within)
 
 
 def test_upscaled_semi_has_oc4s_surge_stiffness():
     # what the line length was sought for
-    assert reference_semi("semi_10mw").at_rest.stiffness[0, 0] == pytest.approx(7.08e4, rel=1e-6)
+    assert upscaled_semi().at_rest.stiffness[0, 0] == pytest.approx(7.08e4, rel=1e-6)
 
 
 def test_a_written_study_is_the_same_system(tmp_path, database):
     semi = design()
     hydro = semi_hydro(semi, database=database)
-    model = assemble_study(
-        fowtio.load(write_semi(semi, tmp_path, title="a test", hydro=hydro)), speeds=[0.0]
-    )
+    model = assemble_study(fowtio.load(write_semi(semi, tmp_path, hydro)), speeds=[0.0])
     ours = semi_system(semi, 0.0, hydro=hydro)
     mean = equilibrium(ours)
     modes, deck = natural_modes(ours, mean), model.at(0.0).modes
@@ -143,7 +177,7 @@ def test_a_written_study_is_the_same_system(tmp_path, database):
 def test_a_written_study_runs_in_wind(tmp_path, database, speed):
     semi = design()
     hydro = semi_hydro(semi, database=database)
-    study = write_semi(semi, tmp_path / "study", title="a test", hydro=hydro)
+    study = write_semi(semi, tmp_path / "study", hydro)
     case = fowtio.load(study)
     assert {s.wind_speed for s in case.states} == {0.0, 11.4, 25.0}
     point = assemble_study(case, speeds=[speed]).at(speed)
@@ -161,9 +195,8 @@ def test_a_written_study_runs_in_wind(tmp_path, database, speed):
 
 def test_wind_outside_the_turbines_table_is_refused(tmp_path, database):
     semi = design()
-    states = (("fast", 26.0, "B", "jonswap", 7.0, 12.0), ("slow", 2.0, "B", "jonswap", 1.0, 6.0))
     hydro = semi_hydro(semi, database=database)
-    study = write_semi(semi, tmp_path / "study", title="a test", hydro=hydro, cases=states)
+    study = write_semi(semi, tmp_path / "study", hydro, wind_speeds=(26.0, 2.0))
     with pytest.raises(CaseError, match=r"26 m/s(.|\n)*2 m/s"):
         fowtio.load(study)
 
@@ -177,6 +210,13 @@ def test_reference_studies_have_the_published_periods(tmp_path, name):
     for mode, published in case.published:
         # published for another tower and with the added mass of infinite frequency: up to 7 %
         assert periods[mode] == pytest.approx(published, rel=0.08), mode
+
+
+@pytest.mark.parametrize("name", ["oc3_spar", "semi_10mw", "table38"])
+def test_a_copied_study_has_the_files_that_it_shares_with_other_examples(tmp_path, name):
+    study = start_study(tmp_path / "study", name)[0]
+    assert "../" not in study.read_text()
+    assert fowtio.build(study).can_operate
 
 
 def test_a_study_needs_an_empty_folder_and_a_known_name(tmp_path):
@@ -222,14 +262,11 @@ def test_long_waves_push_with_their_acceleration(database, depth):
 
 
 def test_hulls_outside_the_family_are_sent_to_bem(database):
-    semi = reference_semi("semi_10mw")
+    semi = upscaled_semi()
     with pytest.raises(ModelError, match="solve this one with fowtio bem"):
         semi_hydro(semi, database=database)
     with pytest.raises(ModelError, match="diameter 13 m lies outside"):
-        semi_hydro(
-            ten_megawatt_floater(semisubmersible(diameter=13.0, radius=40.0, draft=26.0)),
-            database=database,
-        )
+        semi_hydro(design(diameter=13.0), database=database)
 
 
 def test_values_are_replaced_by_name():

@@ -1,4 +1,4 @@
-"""Taut and semi-taut moorings in `fowtio new` and `fowtio optimise`."""
+"""Taut and semi-taut moorings in `fowtio init --hull` and `fowtio optimise`."""
 
 from dataclasses import replace
 

@@ -208,7 +208,9 @@ def test_moordyn_columns_count_by_position(deck):
     assert fowtio.build(deck / "moordyn.fst").mooring.dynamics.drag[0] == 1.6
 
 
-@pytest.mark.parametrize("command", ["check --inputs", "modes", "tower", "run --no-figures"])
+@pytest.mark.parametrize(
+    "command", ["check --inputs", "modes", "modes --tower", "run --no-figures"]
+)
 def test_commands_show_the_alert(deck, cli, tmp_path, command):
     samples.set_value(deck / "ElastoDyn.dat", "Furling", "True")
     out = ("-o", tmp_path / "out") * command.startswith("run")

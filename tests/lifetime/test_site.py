@@ -257,16 +257,12 @@ def test_a_contour_that_cannot_be_is_refused():
 @pytest.mark.parametrize(
     ("name", "cheapest", "dearest"), [("tuscany", "1", "first"), ("sardinia", "11", "first")]
 )
-def test_the_cost_command(name, cheapest, dearest, tmp_path):
-    result = run("cost", name, "--json", "-o", tmp_path)
-    assert result.exit_code == 0, result.output
-    document = json.loads(result.stdout)
-    assert document["ranking"][0] == cheapest  # Tables 32 and 36
-    assert document["ranking"][-1] == dearest
-    for design in document["designs"]:
-        assert design["cost"] == pytest.approx(sum(i["cost"] for i in design["items"].values()))
-    assert {"cost.html", "cost.xlsx"} <= {p.name for p in tmp_path.rglob("*")}
-    assert '<figure id="cost"' in (tmp_path / "cost.html").read_text(encoding="utf-8")
+def test_the_designs_of_a_cost_file_have_the_published_ranking(name, cheapest, dearest):
+    ranked = cost_study(name).ranked
+    assert ranked[0].name == cheapest  # Tables 32 and 36
+    assert ranked[-1].name == dearest
+    for design in ranked:
+        assert design.total == pytest.approx(sum(item.cost for item in design.items))
 
 
 def test_prices_of_a_cost_file_are_inputs_and_its_problems_are_reported(tmp_path):

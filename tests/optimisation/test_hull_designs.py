@@ -94,7 +94,7 @@ def test_designs_are_evaluated_from_rest_to_waves(model, reference):
 
 
 def test_an_exported_design_is_that_of_the_search(model, reference, tmp_path):
-    """With the states of the optimisation in place of those of `fowtio new`."""
+    """With the states of the optimisation in place of those of `fowtio init --hull`."""
     design = np.array(list(reference.dimensions.values()))
     case = fowtio.load(model.export("best", design, tmp_path / "best"))
     rated = next(state for state in case.states if state.name == "rated")

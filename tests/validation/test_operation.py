@@ -87,7 +87,7 @@ def test_means_in_operation_are_within_two_per_cent(recorded, name):
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "limit"), [("rated", 0.1), ("above_rated", 0.05)])
 def test_another_turbine_and_floater_need_nothing_of_their_own(name, limit):
-    """The IEA 15 MW turbine on a hull of `fowtio new`: limits as above, but for pitch."""
+    """The IEA 15 MW turbine on a hull of `fowtio init --hull`: limits as above, but for pitch."""
     model = assemble_study(fowtio.load(case_folder("iea15_semi") / "semi.fowt"))
     found = errors(model, name)
     for evaluated in (*EVALUATED[:5], "T[1]", "RotSpeed", "BldPitch1"):

@@ -46,7 +46,7 @@ def main() -> None:
     ):
         for one, other in zip(exact, solved(case, use, file), strict=True):
             change = [100 * (b / a - 1) for a, b in zip(figures(one), figures(other), strict=True)]
-            print(f"{one.state.name:10s}{text:22s}" + "".join(f"{c:+10.1f}%" for c in change))
+            print(f"{one.case.name:10s}{text:22s}" + "".join(f"{c:+10.1f}%" for c in change))
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Differences of the quick coefficients of `fowtio new` from the boundary-element method.
+"""Differences of the quick coefficients of `fowtio init --hull` from the boundary-element method.
 
 Largest difference up to 0.7 rad/s over the largest value there, heading 0, for surge, heave, pitch.
 """

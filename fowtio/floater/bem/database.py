@@ -12,7 +12,7 @@ import numpy as np
 import xarray as xr
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.floater.bem.family import DIMENSIONS, DatabasePlan, plan_frequencies
+from fowtio.floater.bem.family import DIMENSIONS, DatabasePlan
 from fowtio.floater.bem.solver import load_capytaine
 from fowtio.formats.netcdf import write_dataset
 from fowtio.resources import case_folder
@@ -118,7 +118,7 @@ def _read(path: str | Path | None) -> xr.Dataset:
             path,
             expected=FORM,
             found=str(data.attrs.get("form")),
-            hint="fowtio database build writes one",
+            hint="fowtio bem --database writes one",
         )
     if (found := _checksum(data)) != data.attrs["checksum"]:
         raise FormatError(
@@ -134,7 +134,7 @@ def bundled_path() -> Path:
     """Return the path of the database that comes with fowtio; raise ModelError without one."""
     path = case_folder("semi_10mw") / "semi_database.nc"
     if not path.is_file():
-        raise ModelError("no coefficient database is installed; build one: fowtio database build")
+        raise ModelError("no coefficient database is installed; build one: fowtio bem --database")
     return path
 
 
@@ -180,35 +180,3 @@ def _plan(data: dict) -> DatabasePlan:
         lists["depths"] = tuple(map(float, lists["depths"]))
     data.update(lists)
     return DatabasePlan(**data)
-
-
-def describe_database(path: Path | None = None) -> list[tuple[str, str]]:
-    """Return what a database holds; its checksum is verified.
-
-    Parameters
-    ----------
-    path : Path, optional
-        By default the database that comes with fowtio.
-
-    Returns
-    -------
-    list of (str, str)
-        Labels and texts.
-    """
-    data, plan = _read(path), database_plan(path)
-    path = path or bundled_path()
-    spans = [
-        (name, f"{axis[0]:g} to {axis[-1]:g} m, {len(axis)} points")
-        for name, axis in ((n, data[n].values) for n in DIMENSIONS)
-    ]
-    depths = ["deep", *(f"{1 / h:g} m" for h in data["inverse_depth"].values)]
-    last = plan_frequencies(plan, (plan.diameter[0], plan.radius[1]))[-1]
-    return [
-        ("file", f"{path.name}, {path.stat().st_size / 1e6:.2f} MB"),
-        *spans,
-        ("depths", ", ".join(depths)),
-        ("frequencies", f"{data.sizes['scaled_frequency']}, to {last:.2f} rad/s and more"),
-        ("headings", f"{data.sizes['heading']}, all others by symmetry"),
-        ("solver", data.attrs["solver"]),
-        ("checksum", f"{data.attrs['checksum'][:16]}, verified"),
-    ]

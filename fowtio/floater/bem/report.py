@@ -1,4 +1,4 @@
-"""The documents of the commands `bem` and `database build`."""
+"""The documents of the command `bem`: of one hull, and of a database."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from matplotlib.collections import PolyCollection
 from matplotlib.figure import Figure
 from matplotlib.ticker import MaxNLocator
 
-from fowtio.atomic import safe_name
+from fowtio.atomic import inside, safe_name
 from fowtio.floater.bem.compare import Difference, compare
 from fowtio.floater.bem.database import read_plan, write_database
 from fowtio.floater.bem.family import DatabasePlan, solve_plan
@@ -296,14 +296,14 @@ def _mesh_drawing(hull: HullFile) -> Drawing:
 
 
 def build_database(
-    path: Path, folder: Path, *, plan: Path | None = None, jobs: int = 2, dask: str | None = None
+    folder: Path, *, plan: Path | None = None, jobs: int = 2, dask: str | None = None
 ) -> Document:
     """Solve a family of hulls and write its database.
 
     Parameters
     ----------
     folder : Path
-        Keeps the solutions.
+        Receives semi_database.nc, and keeps the solution of every hull in its subfolder `solved`.
     plan : Path, optional
         TOML file of another plan than the standard one.
     jobs, dask
@@ -311,11 +311,10 @@ def build_database(
     """
     family = DatabasePlan() if plan is None else read_plan(plan)
     log.info("loading the Green function (its table is computed once, for a minute or more)")
-    database, spent = solve_plan(family, folder, jobs=jobs, dask=dask)
-    write_database(database, path, family)
+    database, spent = solve_plan(family, inside(folder, "solved"), jobs=jobs, dask=dask)
+    path = write_database(database, inside(folder, "semi_database.nc"), family)
     size, units = path.stat().st_size, {"size": "byte", "processor_time": "s"}
     return Document(
         summary=[Verbatim(f"{path} ({size / 1e6:.1f} MB, {spent:.0f} s of processor time)")],
-        closing=[Verbatim(f"next: fowtio database check {path}")],
         data={"database": path, "size": size, "processor_time": spent, "units": units},
     )

@@ -1,7 +1,14 @@
-"""Accuracy of the database: interpolated coefficients and RAOs against direct solutions."""
+"""Accuracy of the database: interpolated coefficients and RAOs against direct solutions.
+
+    python validation/scripts/database_accuracy.py [DATABASE] --hulls 6 --seed 2 --figure FILE.png
+
+Needs the extra "bem". The exit status is 3 if an error exceeds the tolerance.
+"""
 
 from __future__ import annotations
 
+import argparse
+import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -21,17 +28,19 @@ from fowtio.floater.bem.family import (
 )
 from fowtio.floater.bem.report import COEFFICIENT_TITLES
 from fowtio.floater.bem.solver import green_function
-from fowtio.floater.references import ten_megawatt_floater
-from fowtio.floater.turbine import ten_megawatt
+from fowtio.floater.turbine import ten_megawatt, ten_megawatt_floater
 from fowtio.parallel import workers
 from fowtio.report.chart import COLOURS, HALF, INK, Chart, Curve, single_panel
 from fowtio.report.document import Document, Rows
 from fowtio.report.plot import save_figure
+from fowtio.report.terminal import print_document
 from model.describe import internal, quantity, reported
 from model.design.families import semisubmersible
+from model.design.lines import LineType
 from model.hydro.database import HydroDatabase, full_matrix, interpolate
 from model.structure.contributions import platform_contribution, turbine_contribution
 
+CHAIN = LineType(mass_per_length=226.7, diameter=0.1083, axial_stiffness=1.507e9)
 NAMES = (
     *("A11", "A33", "A55", "A66", "A15", "B11", "B33", "B55", "B66", "B15"),
     *("X1", "X2", "X3", "X4", "X5", "X6"),
@@ -227,7 +236,7 @@ def _rao_peaks(size, gravity: float, omega: np.ndarray, curves: ComparedCoeffici
     The hull carries the parked 10 MW turbine on three lines and has 5 % of critical damping besides
     radiation.
     """
-    floater = ten_megawatt_floater(semisubmersible(*size))
+    floater = ten_megawatt_floater(semisubmersible(*size), 837.6, 835.0, line=CHAIN, depth=200.0)
     turbine = turbine_contribution(ten_megawatt(0.0))
     body = platform_contribution(floater.body, gravity, "")
     stiffness = floater.stiffness + turbine.stiffness[:6, :6]
@@ -282,3 +291,33 @@ def draw_accuracy(rows: Sequence[HullErrors], path: Path) -> Path:
                 ]
             panels.append(single_panel(title, curves, "Frequency [rad/s]", width=HALF, height=170))
     return save_figure(Chart(panels=panels, columns=3), path)
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("database", nargs="?", type=Path, help="default: the bundled one")
+    parser.add_argument("--hulls", type=int, default=4, help="number of random hulls")
+    parser.add_argument("--seed", type=int, default=1, help="seed of the random hulls")
+    parser.add_argument("--depth", type=float, default=200.0, help="water depth [m], or inf")
+    parser.add_argument("--tolerance", type=float, default=1.0, help="per cent of the maximum")
+    parser.add_argument("--folder", type=Path, help="keeps the solutions")
+    parser.add_argument("--figure", type=Path, help="figure of the coefficients to write")
+    parser.add_argument("--jobs", type=int, default=2, help="number of processes")
+    options = parser.parse_args()
+    errors = check_database(
+        options.database,
+        hulls=options.hulls,
+        seed=options.seed,
+        depth=options.depth,
+        jobs=options.jobs,
+        folder=options.folder,
+    )
+    if options.figure:
+        draw_accuracy(errors, options.figure)
+    document = accuracy_document(errors, options.tolerance / 100)
+    print_document(document)
+    return 0 if document.passed else 3
+
+
+if __name__ == "__main__":
+    sys.exit(main())
