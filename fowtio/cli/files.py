@@ -115,7 +115,7 @@ def init(
     from fowtio.analysis.from_files import write_files_study
     from fowtio.floater.from_hull import new_study
     from fowtio.floater.references import start_study
-    from fowtio.floater.report import examples_document, new_document
+    from fowtio.floater.report import new_document, write_examples
     from fowtio.study.from_deck import write_deck_study
 
     if sum(map(bool, (study != "oc4", deck or files, hull, example_hulls))) > 1:
@@ -136,7 +136,9 @@ def init(
         return new_document(new)
     refuse_options(context, "turbine depth site coefficients current jobs", "it needs --hull")
     if example_hulls:
-        return examples_document(folder)
+        hulls = [str(path) for path in write_examples(folder)]
+        advice = f"next: edit one of them, then    fowtio init spar --hull {hulls[0]} --depth 320"
+        return Document(summary=[Verbatim("\n".join([*hulls, advice]))], data={"hulls": hulls})
     if deck is not None:
         written, notes = write_deck_study(deck, folder, files)
     elif files is not None:

@@ -106,4 +106,4 @@ def refuse_options(context: typer.Context, names: str, reason: str) -> None:
         if parameter.name in names.split():
             source = context.get_parameter_source(parameter.name)
             if source is not None and source.name == "COMMANDLINE":
-                raise typer.BadParameter(reason, param=parameter)
+                raise typer.BadParameter(reason, param_hint=parameter.opts[0])

@@ -17,8 +17,8 @@ from model.design.cost import total_cost
 FAMILIES = ("spar", "semi", "semi_pontoons", "barge", "tlp")
 
 
-def examples_document(folder: Path) -> Document:
-    """Write a commented hull file of every family, and return their names.
+def write_examples(folder: Path) -> list[Path]:
+    """Write a commented hull file of every family.
 
     Raises
     ------
@@ -30,10 +30,7 @@ def examples_document(folder: Path) -> Document:
         raise FowtioError(f"{', '.join(present)} exists already; name another folder")
     for file in files:
         copy_path(template_folder("hulls") / file.name, file)
-    advice = f"next: edit one of them, then    fowtio init spar --hull {files[0]} --depth 320"
-    return Document(
-        summary=[Verbatim("\n".join(map(str, [*files, advice])))], data={"hulls": files}
-    )
+    return files
 
 
 def new_document(new: NewStudy) -> Document:
