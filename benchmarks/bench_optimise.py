@@ -13,9 +13,8 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.optimisation.design_model import DesignModel
 from fowtio.optimisation.evaluate import evaluate
-from fowtio.optimisation.run import optimise_study
+from fowtio.optimisation.run import designs_of, optimise_study
 from fowtio.parallel import workers
 from fowtio.study.optimisation import load_optimisation
 
@@ -24,7 +23,7 @@ PEAKS = ("surge_peak:parked", "heave_peak:parked", "pitch_peak:parked")
 
 def one_design(drag: str) -> float:
     """Return the processor time [ms] of moment, cost and offsets of one design among 200."""
-    model = DesignModel(replace(load_optimisation("tuscany"), drag_model=drag))
+    model = designs_of(replace(load_optimisation("tuscany"), drag_model=drag))
     rng = np.random.default_rng(1)
     anchor = rng.uniform(600, 900, 200)
     designs = np.column_stack(

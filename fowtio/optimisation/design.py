@@ -18,6 +18,7 @@ from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import tower_fatigue, tower_section
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.line_loads import mooring_loads
+from fowtio.optimisation.hull_model import model_of
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.optimisation import OptimisationStudy
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
@@ -25,7 +26,6 @@ from model.describe import brief_repr
 from model.design.cost import CostItem, floater_cost, total_cost
 from model.design.energy import PowerCurve, levelised_cost, yearly_energy
 from model.design.floater import Floater
-from model.design.hull import morison_members
 from model.design.quantities import quantity_value
 from model.design.station_keeping import Section
 from model.dynamics.settings import Settings
@@ -33,12 +33,8 @@ from model.hydro.coefficients import HydroCoefficients
 from model.loads.channels import MOTION_CHANNELS
 from model.loads.peaks import resonance_peak
 from model.loads.resultants import HEEL
-from model.loads.sections import ExtraOutputs
 from model.loads.statistics import Statistics, stack
-from model.mooring.system import MooringState, line_profiles, mooring_state, usual_dynamics
-from model.strip.drag import drag_members, surface_drag
-from model.strip.inertia import drift_members
-from model.structure.contributions import additional_contribution
+from model.mooring.system import MooringState, line_profiles, mooring_state
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -99,32 +95,18 @@ class Design:
     @cached_property
     def model(self) -> Model:
         """The model that `build` would read from the exported study."""
-        plan, template = self.foundation.plan(), self.template
-        members, hydro, mooring = morison_members(plan.members), plan.hydro, plan.mooring
-        tower, legs = template.tower, plan.added_stiffness
-        if self.study.line_dynamics and mooring.dynamics is None:
-            dynamics = usual_dynamics(mooring.mass_per_length, mooring.diameter)
-            mooring = replace(mooring, dynamics=dynamics)
-        additional = None
-        if legs is not None and legs.any():
-            additional = additional_contribution(np.zeros(6), legs, 0 * legs, "mooring legs")
-        by_members = self.study.options["wave_drift"] == "members"
+        plan = self.foundation.plan()
+        member_drift = self.study.options["wave_drift"] == "members"
         omega = 2 * np.pi * np.array(self.settings.frequencies)
-        if np.array_equal(hydro.omega, omega) and not by_members:
-            hydro = _OnGrid(**{f.name: getattr(hydro, f.name) for f in fields(hydro) if f.init})
-        extras = ExtraOutputs(air_gap_points=tuple(map(tuple, self.floater.hull.deck_points)))
-        water = hydro.density, hydro.gravity, hydro.depth
-        return replace(
-            template,
-            platform=plan.platform,
-            tower=tower if plan.tower_modes is None else replace(tower, modes=plan.tower_modes),
-            hydro=hydro,
-            drag=drag_members(members, hydro.density),
-            mooring=mooring,
-            additional=additional,
-            drift_members=drift_members(members, hydro) if by_members else None,
-            surface_drag=template.surface_drag and surface_drag(members, *water),
-            options=replace(template.options, extras=extras),
+        if np.array_equal(plan.hydro.omega, omega) and not member_drift:
+            values = {f.name: getattr(plan.hydro, f.name) for f in fields(plan.hydro) if f.init}
+            plan = replace(plan, hydro=_OnGrid(**values))
+        return model_of(
+            plan,
+            self.template,
+            dynamic_lines=self.study.line_dynamics,
+            member_drift=member_drift,
+            air_gap_points=self.floater.hull.deck_points,
         )
 
     def analyse(self, cases: Sequence[LoadCase]) -> list[LoadCaseResult]:

@@ -18,7 +18,6 @@ from fowtio.study.load_cases import LoadCase
 from fowtio.study.optimisation import OptimisationStudy
 from model.design.quantities import LIFE, RESPONSE, Constraint, Evaluation, level_of, split_name
 
-CHUNK = 25
 """Designs per task. It is constant, so that results do not depend on the number of processes."""
 _IMPOSSIBLE = 1e5  # violation of a design that cannot be built or solved
 
@@ -35,7 +34,7 @@ def evaluate(
     `mapper` applies a function to chunks of designs, possibly in other processes.
     """
     names = tuple(dict.fromkeys([*(c.quantity for c in constraints), *names]))
-    size = CHUNK if model.study.hull is None else 1  # a closed-loop design takes seconds
+    size = model.effort.chunk
     chunks = [designs[k : k + size] for k in range(0, len(designs), size)]
     task = partial(_evaluate_chunk, model, names, constraints)
     done = mapper(task, chunks) if len(chunks) > 1 else map(task, chunks)

@@ -126,7 +126,8 @@ def _with_markers(
 
 def variables(result: OptimisationResult, name: str) -> Drawing:
     """Return the best design's dimensions by generation, with the chord beside each line length."""
-    stage, parametric = result.stages[name], result.study.hull is None
+    stage = result.stages[name]
+    parametric = "line_length" in stage.space.names
     a, names = stage.archive, stage.stage.objectives
     shown = [k for k, n in enumerate(stage.space.names) if not (parametric and k == 3)]
     curves: dict[int, list[Curve]] = {d: [] for d in shown}

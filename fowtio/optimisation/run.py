@@ -17,6 +17,8 @@ from fowtio.optimisation.archive import Archive, failed_constraints
 from fowtio.optimisation.design import Design
 from fowtio.optimisation.design_model import DesignModel
 from fowtio.optimisation.evaluate import evaluate
+from fowtio.optimisation.hull_designs import HullFileDesigns
+from fowtio.optimisation.parametric_designs import ParametricDesigns
 from fowtio.optimisation.search import pareto_front, polish, polish_front, search
 from fowtio.progress import entry_point, log, prefixed
 from fowtio.study.optimisation import OptimisationStudy, Stage
@@ -87,6 +89,11 @@ class OptimisationResult:
         return {name: self.study.dimensions[name][1] for name in self.model.names}
 
 
+def designs_of(study: OptimisationStudy) -> DesignModel:
+    """Return the designs of a study: variants of its hull file, or parametric semisubmersibles."""
+    return ParametricDesigns(study) if study.hull is None else HullFileDesigns(study, study.hull)
+
+
 @entry_point
 def optimise_study(
     study: OptimisationStudy,
@@ -119,7 +126,7 @@ def optimise_study(
     >>> result = fowtio.optimise_study(fowtio.load_optimisation("tuscany"))  # doctest: +SKIP
     """
     log.info("reading coefficients and turbine")
-    model = DesignModel(study)
+    model = designs_of(study)
     wanted = _with_their_bases(study, stages)
     used = {stage.space for stage in study.stages if stage.name in wanted}
     spaces = {name: model.space(name) for name in study.spaces if name in used}
@@ -144,18 +151,17 @@ def optimise_study(
             evaluate=partial(
                 evaluate, model, names=names, constraints=constraints, mapper=mapper or map
             ),
-            part=None if study.hull is None else 8,
+            part=model.effort.saved_after,
             digest=f"{model.digest} {stage_digest(stage, space, constraints)}",
             path=_history(folder, stage, fresh),
         )
-        first = (
-            None if study.hull is None else space.indices(list(reference.dimensions.values()))[0]
-        )
-        changed = 2 if study.hull is None else 1  # variables in which a neighbour differs
+        first = None
+        if model.effort.starts_at_reference:
+            first = space.indices(list(reference.dimensions.values()))[0]
         with prefixed(f"stage {stage.name}"):
             _search(stage, archive, first)
             done[stage.name] = _result(
-                stage, space, constraints, archive, study, done, start, changed
+                stage, space, constraints, archive, study, done, start, model.effort.changed
             )
     return OptimisationResult(
         study=study, model=model, reference=reference, reference_values=values, stages=done
@@ -202,7 +208,7 @@ def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
     ModelError
         For what the search could not use.
     """
-    model = DesignModel(study)
+    model = designs_of(study)
     reference = model.reference()
     for name in _reference_names(study):
         reference.value(name)

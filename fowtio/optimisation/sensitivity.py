@@ -16,7 +16,6 @@ from fowtio.study.optimisation import Published
 from model.design.quantities import Constraint, Evaluation
 from model.design.space import DesignSpace, DesignVariable
 
-STEPS = 3  # of the grid to either side
 OUTSIDE = "outside the stage's reduced space"
 NEAR = 0.02  # relative distance to its limit within which a constraint binds
 
@@ -199,7 +198,7 @@ def sensitivities(
     evaluated and marked.
     """
     stage, space = result.stages[name], widest_space(result, name)
-    steps = steps or (1 if result.study.hull is not None else STEPS)
+    steps = steps or result.model.effort.steps
     objective, centre = stage.stage.objectives[0], space.indices(stage.optimum)[0]
     names = tuple(dict.fromkeys([objective, *(c.quantity for c in stage.constraints)]))
     moves = [
@@ -210,7 +209,7 @@ def sensitivities(
         [centre + np.outer(m, np.eye(len(centre), dtype=int)[k]) for k, m in enumerate(moves)]
     )
     designs = space.designs(indices)
-    if result.study.hull is not None and space is stage.space:  # keeps what takes long
+    if result.model.effort.keeps_sensitivity and space is stage.space:
         found = stage.archive.evaluation(stage.archive.rows(indices))
     else:
         found = evaluate(result.model, designs, names)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 
+from fowtio.optimisation.hull_designs import HullFileDesigns
 from fowtio.optimisation.run import OptimisationResult, relative_values
 from fowtio.optimisation.sensitivity import Findings, Sensitivity, binding, relative_objectives
 from fowtio.optimisation.tables import (
@@ -215,11 +216,12 @@ def assumptions(result: OptimisationResult) -> list[str]:
             f" case {study.cost_case}; prices are those of {study.cost.path.name}."
         ),
     ]
-    if study.hull is None:
+    if not isinstance(result.model, HullFileDesigns):
         return [*_of_parametric(result), *common]
     return [
-        f"Every design is made from {study.hull.name} as by `fowtio init`, and solved in closed "
-        "loop. Ballast, moorings and legs follow from its dimensions unless the file gives them.",
+        f"Every design is made from {result.model.hull_file.name} as by `fowtio init`, and solved "
+        "in closed loop. Ballast, moorings and legs follow from its dimensions unless the file "
+        "gives them.",
         f"Fatigue is evaluated in {len(study.fatigue_cases)} load cases with their probabilities.",
         *common,
         *result.model.proposal({}).notes,

@@ -177,7 +177,7 @@ def optimum_table(result: OptimisationResult, findings: Findings, name: str) -> 
         (dimension_label(d), of, designs[:, k], float(base.design[k]))
         for k, (d, of) in enumerate(result.dimensions.items())
     ]
-    if result.study.hull is None:
+    if "line_length" in result.model.names:
         rows.append(
             (label("line_slack"), "", result.model.line_slack(designs), base.value("line_slack"))
         )
@@ -281,10 +281,10 @@ def failure_table(stage: StageResult) -> Table:
 
 
 def load_case_table(result: OptimisationResult, findings: Findings) -> Table | None:
-    """Return the loads in all design load cases of the site; None for parametric ones."""
-    if result.study.hull is None or result.study.site is None:
-        return None
+    """Return the loads in all design load cases of the site, if they were computed."""
     studies = [d.site_loads for d in findings.designs if d.site_loads]
+    if not studies or result.study.site is None:
+        return None
     rows = []
     for text, channel, kind, shown, factor in _DESIGN_LOADS:
         values = []

@@ -10,7 +10,7 @@ from fowtio.errors import ModelError
 from fowtio.floater.from_hull import propose_study
 from fowtio.floater.report import new_document
 from fowtio.floater.turbine import read_turbine
-from fowtio.optimisation.design_model import DesignModel
+from fowtio.optimisation.run import designs_of
 from fowtio.resources import template_folder
 from fowtio.study.hull import hull_dimensions
 from model.dynamics.equilibrium import equilibrium
@@ -119,7 +119,7 @@ def test_a_taut_design_is_priced_and_analysed_as_its_exported_study(tmp_path):
         probabilities={},
         options=whole.options | {"wave_drift": "none"},
     )
-    designs = DesignModel(study)
+    designs = designs_of(study)
     design = designs.design(np.array([0.19]))
     exported = fowtio.fatigue_study(
         fowtio.load(designs.export("one", np.array([0.19]), tmp_path / "one"))

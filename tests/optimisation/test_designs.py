@@ -7,8 +7,8 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import analyse_designs, can_batch
-from fowtio.optimisation.design_model import DesignModel
 from fowtio.optimisation.evaluate import evaluate
+from fowtio.optimisation.run import designs_of
 from fowtio.study.load_cases import LoadCase
 from model.aero.parked import Parked
 from model.design.quantities import QUANTITIES, RESPONSE, Constraint, check_name
@@ -63,7 +63,7 @@ def design_model(name="tuscany", **changes):
         "probabilities": {"rated": 0.9, "storm": 0.1},
         "settings": SETTINGS,
     }
-    return DesignModel(replace(fowtio.load_optimisation(name), **cases | changes))
+    return designs_of(replace(fowtio.load_optimisation(name), **cases | changes))
 
 
 @pytest.fixture(scope="module")

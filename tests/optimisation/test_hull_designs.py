@@ -11,10 +11,9 @@ import fowtio
 from fowtio.errors import CaseError
 from fowtio.optimisation.archive import Archive
 from fowtio.optimisation.command import _export_fmu
-from fowtio.optimisation.design_model import DesignModel
 from fowtio.optimisation.evaluate import evaluate
 from fowtio.optimisation.report import optimisation_document
-from fowtio.optimisation.run import optimise_study
+from fowtio.optimisation.run import designs_of, optimise_study
 from fowtio.optimisation.sensitivity import findings_of
 from fowtio.report.folder import write_document
 from fowtio.resources import case_folder
@@ -38,7 +37,7 @@ def study():
 
 @pytest.fixture(scope="module")
 def model(study):
-    return DesignModel(study)
+    return designs_of(study)
 
 
 @pytest.fixture(scope="module")
@@ -49,7 +48,7 @@ def reference(model):
 @pytest.mark.parametrize("name", ["controller", "spar", "barge", "tlp"])
 def test_the_shipped_studies_start_at_their_hull(name):
     """Every variable has its value in the hull file within its bounds, on the grid."""
-    found = DesignModel(fowtio.load_optimisation(name))
+    found = designs_of(fowtio.load_optimisation(name))
     space, names = found.space("hull"), found.names
     start = np.array([found.study.dimensions[n][0] for n in names])
     assert space.designs(space.indices(start))[0] == pytest.approx(start)
@@ -70,7 +69,7 @@ def test_the_source_design_has_its_printed_values(reference, name, printed, tole
 
 def test_a_hull_file_and_the_parametric_hull_are_one_design(model, reference):
     """The wire and the source of the turbine mass differ."""
-    fast = DesignModel(fowtio.load_optimisation("sardinia"))
+    fast = designs_of(fowtio.load_optimisation("sardinia"))
     other = fast.design(np.array([14.0, 45.0, 24.5, 810.0, 850.0]))
     for name in ("platform_mass", "steel_mass", "metacentric_height", "line_slack"):
         ours, theirs = (d.value(name) for d in (reference, other))

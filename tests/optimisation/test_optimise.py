@@ -14,10 +14,9 @@ from scipy.special import ndtr
 import fowtio.optimisation.archive as history
 from fowtio.errors import CaseError, ModelError
 from fowtio.optimisation.archive import Archive
-from fowtio.optimisation.design_model import DesignModel
-from fowtio.optimisation.evaluate import CHUNK, evaluate
+from fowtio.optimisation.evaluate import evaluate
 from fowtio.optimisation.genetic import algorithm_of, evolve
-from fowtio.optimisation.run import optimise_study
+from fowtio.optimisation.run import designs_of, optimise_study
 from fowtio.optimisation.search import pareto_front, polish, search
 from fowtio.parallel import workers
 from fowtio.study.optimisation import FrequencyBand, load_optimisation
@@ -50,7 +49,7 @@ def tuscany():
 def test_hulls_of_another_family_are_refused(tuscany):
     four = replace(tuscany.cost, hull=tuscany.cost.hull | {"columns": 4})
     with pytest.raises(ModelError, match="have columns 3"):
-        DesignModel(replace(tuscany, cost=four)).space("full")
+        designs_of(replace(tuscany, cost=four)).space("full")
 
 
 def written(tmp_path, change=lambda text: text, name="tuscany"):
@@ -322,8 +321,8 @@ def test_a_full_disk_leaves_the_history_whole(run_once, tuscany, tmp_path, monke
 
 
 def assert_workers_change_nothing(study, mapper):
-    model, names = DesignModel(small(study)), ["tower_moment:rated", "cost"]
-    designs = model.space("full").designs([[4, k, 8, 20, 4] for k in range(CHUNK + 2)])
+    model, names = designs_of(small(study)), ["tower_moment:rated", "cost"]
+    designs = model.space("full").designs([[4, k, 8, 20, 4] for k in range(model.effort.chunk + 2)])
     here, there = (evaluate(model, designs, names, mapper=m).values for m in (map, mapper))
     assert np.array_equal(here, there)
 
@@ -375,7 +374,7 @@ def test_extreme_turbulence_of_a_state_is_that_of_a_study(tmp_path):
         )
     )
     extreme, normal = (
-        DesignModel(replace(s, bands=FEW)).reference().result("rated").response
+        designs_of(replace(s, bands=FEW)).reference().result("rated").response
         for s in (study, load_optimisation("tuscany"))
     )
     assert (extreme.excitation.wind_spectrum > normal.excitation.wind_spectrum).all()
@@ -383,7 +382,7 @@ def test_extreme_turbulence_of_a_state_is_that_of_a_study(tmp_path):
 
 def test_a_line_that_is_not_varied_keeps_the_stiffness_of_the_reference():
     study = replace(load_optimisation("rao_peaks"), bands=FEW)
-    model = DesignModel(study)
+    model = designs_of(study)
     space = model.space("hull")
     designs = space.designs([[0, 18, 5], [12, 30, 24]])
     names = ("mooring_stiffness",)
@@ -402,7 +401,7 @@ def test_published_designs_of_both_sites():
     """
     for name in ("tuscany", "sardinia"):
         study = load_optimisation(name)
-        model = DesignModel(study)
+        model = designs_of(study)
         designs = np.array([p.design for p in study.published])
         found = evaluate(model, designs, ("mean_pitch:rated", "cost"))
         # The surge of the thesis is the static equilibrium. `mean_surge` is smaller, because the
@@ -424,7 +423,7 @@ def test_equivalent_loads_of_the_life_add_up_with_the_time(tuscany):
     design = np.array([14.0, 45.0, 24.5, 810.0, 820.0])
 
     one, other, both = (
-        DesignModel(replace(study, probabilities=probabilities)).design(design)
+        designs_of(replace(study, probabilities=probabilities)).design(design)
         for probabilities in ({"u09": 1.0}, {"u17": 1.0}, {"u09": 0.3, "u17": 0.2})
     )
     # The resultant has the worst direction of each table, which the side force of the rotor turns.

@@ -24,7 +24,7 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
 from fowtio.floater.bem.database import read_database
 from fowtio.optimisation.design import Design
-from fowtio.optimisation.design_model import DesignModel
+from fowtio.optimisation.run import designs_of
 from fowtio.report.chart import (
     BLUE,
     DASHED,
@@ -78,7 +78,7 @@ def surge_peak(design: Design, depth: float) -> float:
 
 def surge() -> None:
     """Print the peaks of the surge RAO of table 11 with the excitation of four water depths."""
-    model = DesignModel(load_optimisation("rao_peaks"))
+    model = designs_of(load_optimisation("rao_peaks"))
     sizes = model.space("hull").completed([[*v[:3], np.nan, np.nan] for v in TABLE_11.values()])
     printed = [v[3] for v in TABLE_11.values()]
     print("| | " + " | ".join(TABLE_11) + " |\n" + "|---" * 5 + "|")
@@ -130,7 +130,7 @@ def designs() -> None:
     """Print mean surge, tension, pitch, tower-base moment and mass at rated wind of the designs of
     chapter 6.
     """
-    model = DesignModel(load_optimisation("rao_peaks"))
+    model = designs_of(load_optimisation("rao_peaks"))
     found = {
         "surge optimum": (14.0, 38.5, 20.0, 950.0, 930.0),
         "heave optimum": (14.0, 45.0, 20.0, 870.0, 850.0),
