@@ -62,17 +62,17 @@ openfast: $(VENV)/openfast/.version-$(OPENFAST_VERSION)
 	@echo "OpenFAST $(OPENFAST_VERSION) and ROSCO $(ROSCO_VERSION) are installed. Activate them with: . $(BIN)/activate"
 
 # fowtio run against stored OpenFAST statistics; see docs/validation/validation.md.
-SCORE = OPENBLAS_NUM_THREADS=1 $(BIN)/python -m fowtio.scorecard score $(ACCEPTED)
+SCORE = OPENBLAS_NUM_THREADS=1 $(BIN)/python -m validation.tools.scorecard score $(ACCEPTED)
 scorecard: $(VENV)/.installed
 	$(if $(PUBLIC),$(SCORE) "$(PUBLIC)" --baseline validation/scorecard/public_decks.csv -o $(OUT)/public_decks)
 	$(SCORE) --baseline validation/scorecard/baseline.csv -o $(OUT)/scorecard
 
 references: openfast
-	$(BIN)/python -m fowtio.scorecard references --seeds $(SEEDS) -o $(OUT)/references
+	$(BIN)/python -m validation.tools.scorecard references --seeds $(SEEDS) -o $(OUT)/references
 
 # Changed inputs in fowtio against stored OpenFAST results; see docs/validation/differential.md.
 differential: $(VENV)/.installed
-	OPENBLAS_NUM_THREADS=1 $(BIN)/python -m fowtio.differential compare -o $(OUT)/differential $(ACCEPTED)
+	OPENBLAS_NUM_THREADS=1 $(BIN)/python -m validation.tools.differential compare -o $(OUT)/differential $(ACCEPTED)
 
 # One lock file for all platforms and supported versions of Python; see CONTRIBUTING.md.
 lock:

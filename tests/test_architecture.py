@@ -12,7 +12,11 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parent.parent
-SOURCES = sorted((ROOT / "model").rglob("*.py")) + sorted((ROOT / "fowtio").rglob("*.py"))
+SOURCES = [
+    path
+    for folder in ("model", "fowtio", "validation/tools")
+    for path in sorted((ROOT / folder).rglob("*.py"))
+]
 SKIP = {"__pycache__", "build", "dist", "results", "node_modules"}
 
 

@@ -1,4 +1,4 @@
-"""Text of fowtio's input files, and their reference pages, from the forms."""
+"""Text of fowtio's input files, from the forms."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import TOKEN, unquote
 from fowtio.formats.text import read_lines
-from fowtio.study.form import REQUIRED, Contents, Form, Table, Value, scan
+from fowtio.study.form import Contents, Form, Table, Value, scan
 
 
 def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
@@ -107,25 +107,6 @@ class EditedFile:
         self._lines[line - 1] = old[:start] + text + old[end:]
 
 
-def reference_page(form: Form) -> str:
-    """Reference of an input file as Markdown tables.
-
-    Returns
-    -------
-    str
-        One table of the named values, and one for the columns of every table.
-    """
-    items = form.items().values()
-    rows = [_reference_row(i) for i in items if isinstance(i, Value)]
-    parts = [_markdown(("name", "value", "default", "meaning"), rows)] if rows else []
-    for table in (i for i in items if isinstance(i, Table)):
-        columns = _markdown(
-            ("column", "value", "default", "meaning"), [_reference_row(c) for c in table.columns]
-        )
-        parts.append(f"Table of {table.help}, below `{table.name}`:\n\n{columns}")
-    return "\n\n".join(parts) + "\n"
-
-
 def _rule(text: str) -> str:
     return f"------- {text} ".ljust(80, "-")
 
@@ -151,21 +132,3 @@ def _table(table: Table, rows: Sequence[Mapping[str, Any]]) -> list[str]:
         _line(str(len(rows)), table.name, f"rows of the table of {table.help}"),
         *("".join(c.ljust(w) for c, w in zip(row, widths, strict=True)).rstrip() for row in cells),
     ]
-
-
-def _reference_row(item: Value) -> tuple[str, ...]:
-    """Name, kind of value, default and meaning."""
-    kind = item.kind.expected.removeprefix("a ").removeprefix("an ")
-    unit = f" ({item.kind.unit})" if item.kind.unit else ""
-    if item.default is REQUIRED:
-        default = "required"
-    elif item.default in (None, (), "") or item.default != item.default:
-        default = "-"
-    else:
-        default = item.kind.write(item.default)
-    return item.name, kind + unit, default, item.help
-
-
-def _markdown(header: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
-    lines = [header, ["---"] * len(header), *rows]
-    return "\n".join(f"| {' | '.join(cell.replace('|', '/') for cell in row)} |" for row in lines)

@@ -10,14 +10,27 @@ import numpy as np
 import pytest
 from typer.testing import CliRunner
 
-from fowtio.differential import compare as comparison
-from fowtio.differential.__main__ import app
-from fowtio.differential.compare import AGREES, REPORTED, TOLERANCE, WRONG, Prediction, compare
-from fowtio.differential.draw import combinations_text
-from fowtio.differential.edits import edited
-from fowtio.differential.references import QUANTITIES, complete_references, read_references
-from fowtio.differential.report import PAGE, RESULTS, generated_page, read_results
-from fowtio.differential.variants import (
+from fowtio.errors import ModelError
+from fowtio.validation.openfast.runs import find_program
+from validation.tools.differential import compare as comparison
+from validation.tools.differential.__main__ import app
+from validation.tools.differential.compare import (
+    AGREES,
+    REPORTED,
+    TOLERANCE,
+    WRONG,
+    Prediction,
+    compare,
+)
+from validation.tools.differential.draw import combinations_text
+from validation.tools.differential.edits import edited
+from validation.tools.differential.references import (
+    QUANTITIES,
+    complete_references,
+    read_references,
+)
+from validation.tools.differential.report import PAGE, RESULTS, generated_page, read_results
+from validation.tools.differential.variants import (
     BASE,
     COMBINATION,
     FOLDER,
@@ -26,8 +39,6 @@ from fowtio.differential.variants import (
     read_variants,
     write_deck,
 )
-from fowtio.errors import ModelError
-from fowtio.validation.openfast.runs import find_program
 
 pytestmark = pytest.mark.extended
 

@@ -4,6 +4,11 @@ import numpy as np
 import pytest
 
 from model.timeseries import sampling
+from validation.tools.scorecard.seeds import (
+    band_variances,
+    expected_maximum,
+    fixed_amplitude_factor,
+)
 
 STEP, COUNT, TRIALS = 1.0, 1200, 600
 FREQUENCY = np.fft.rfftfreq(COUNT, STEP)
@@ -23,8 +28,8 @@ def records(seeds, centre, random_fraction):
 def moment_interval(series, order):
     batches = series.reshape(len(series), 4, -1, TRIALS)
     moment, variance = (batches**order).mean(axis=2), (batches**2).mean(axis=2)
-    bands = np.array([sampling.band_variances(one, STEP)[1] for one in series])
-    factor = sampling.fixed_amplitude_factor(moment, variance, bands)
+    bands = np.array([band_variances(one, STEP)[1] for one in series])
+    factor = fixed_amplitude_factor(moment, variance, bands)
     return moment.mean(axis=(0, 1)), sampling.half_width(moment, factor)
 
 
@@ -49,7 +54,7 @@ def test_two_seeds_give_the_width_of_the_ensemble(order, random_fraction):
 
 def test_a_sine_has_its_variance_in_one_band():
     series = 5 + 3 * np.sin(2 * np.pi * 0.1 * STEP * np.arange(COUNT))
-    edges, variances = sampling.band_variances(series[:, None], STEP)
+    edges, variances = band_variances(series[:, None], STEP)
     assert variances[np.searchsorted(edges, 0.1) - 1, 0] == pytest.approx(4.5)
     assert variances.sum() == pytest.approx(4.5)
 
@@ -60,4 +65,4 @@ def test_gumbel_maxima_are_extrapolated():
     """
     maxima = np.random.default_rng(1).gumbel(size=(5000, 3, 1))
     expected = np.euler_gamma + np.log(12)
-    assert sampling.expected_maximum(maxima, 4) == pytest.approx(expected, abs=0.07)
+    assert expected_maximum(maxima, 4) == pytest.approx(expected, abs=0.07)

@@ -1,5 +1,6 @@
 """The scorecard: its criterion, its references, and its command from records to report."""
 
+import os
 import shutil
 import subprocess
 import sys
@@ -17,9 +18,9 @@ from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.timeseries import TimeSeries
-from fowtio.scorecard import draw, references, report, score, simulate
 from fowtio.study.case import STUDY_FILE, load
 from fowtio.study.writing import form_text
+from validation.tools.scorecard import draw, references, report, score, simulate
 
 pytestmark = pytest.mark.extended
 
@@ -163,8 +164,9 @@ def test_the_command_reports_a_channel_that_became_worse(tmp_path):
     score.write_scores(baseline, tmp_path / "baseline.csv")
     command = ["score", FOLDER / "spar_5mw", "--baseline", "baseline.csv", "-o", "out"]
     done = subprocess.run(
-        [sys.executable, "-m", "fowtio.scorecard", *command],
+        [sys.executable, "-m", "validation.tools.scorecard", *command],
         cwd=tmp_path,
+        env=os.environ | {"PYTHONPATH": str(ROOT)},
         capture_output=True,
         text=True,
     )

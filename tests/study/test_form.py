@@ -10,7 +10,8 @@ from hypothesis import strategies as st
 from fowtio.errors import CaseError, FormatError
 from fowtio.study.form import Form, Table, Value, check_mapping, read_form
 from fowtio.study.kinds import FILE, FILES, FLAG, TEXT, WORDS, choice, number, numbers
-from fowtio.study.writing import form_text, reference_page
+from fowtio.study.writing import form_text
+from validation.tools.pages import reference_page
 
 FORM = Form(
     what="boat file",

@@ -1,6 +1,6 @@
 """Lifetime DELs of the 15 MW semisubmersible over a DLC 1.2 set, against OpenFAST.
 
-    python validation/scripts/dlc12.py
+    python -m validation.scripts.dlc12
 
 The wind speeds have the Rayleigh distribution of IEC class I between cut-in and cut-out.
 """
@@ -10,9 +10,9 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
-from fowtio.scorecard.score import score_study
 from fowtio.study.case import load
 from model.loads.fatigue import wohler_exponents
+from validation.tools.scorecard.score import score_study
 
 STUDY = Path(__file__).parents[1] / "scorecard/dlc12/semi_15mw/study.fowt"
 CUT_IN, CUT_OUT, ANNUAL_MEAN = 3.0, 25.0, 10.0  # m/s

@@ -4,7 +4,7 @@ The rigid IEA 22 MW rotor turns at constant speed in the wind of the load case s
 DBEMT_Mod 2 is integrated in discrete time, and DBEMT_Mod 3 as continuous states. This needs
 OpenFAST (make openfast) and takes three minutes.
 
-python validation/scripts/inflow_time_step.py
+python -m validation.scripts.inflow_time_step
 """
 
 import re
@@ -20,11 +20,11 @@ from fowtio.analysis.turbine.aeroelastic import aeroelastic_turbine
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.turbsim import read_turbsim
 from fowtio.formats.series.read import read_timeseries
-from fowtio.scorecard.simulate import reference_plan
 from fowtio.study.case import load
 from fowtio.validation.openfast.input_files import MAIN, WIND, WIND_FIELD
 from fowtio.validation.openfast.runs import find_program, run_program, write_runs
 from model.aero.dynamic_inflow import DynamicInflow
+from validation.tools.scorecard.simulate import reference_plan
 
 SPEED, PITCH = 0.45, 0.0236  # rad/s and rad, the means of the load case
 DURATION, TRANSIENT = 400.0, 160.0  # s

@@ -4,7 +4,7 @@ HydroDyn applies the potential-flow moments about axes that do not tilt with the
 with roll and pitch is a moment about the hull's axis, which pressure on a body of revolution cannot
 have. The script forms this product from the linear response, and adds the resulting yaw motion.
 
-python validation/scripts/spar_yaw.py
+python -m validation.scripts.spar_yaw
 """
 
 from pathlib import Path
@@ -13,10 +13,10 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.assembly import named_case
-from fowtio.scorecard.references import pooled_statistics, read_reference
 from fowtio.study.case import load
 from model import fourier
 from model.hydro.coefficients import excitation_at, radiation_at
+from validation.tools.scorecard.references import pooled_statistics, read_reference
 
 COUNT, STEP = 2**16, 0.5  # nine hours
 

@@ -3,7 +3,7 @@
 The fields are generated again with the seeds of the references. This needs TurbSim (make openfast)
 and takes a few minutes per field.
 
-python validation/scripts/wind_samples.py FLOATER/CASE ...
+python -m validation.scripts.wind_samples FLOATER/CASE ...
 """
 
 import sys
@@ -17,12 +17,12 @@ import scipy
 import fowtio
 from fowtio.analysis.assembly import named_case
 from fowtio.formats.openfast.turbsim import WindField, read_turbsim
-from fowtio.scorecard.references import read_reference
-from fowtio.scorecard.simulate import reference_plan
 from fowtio.study.case import load
 from fowtio.validation.openfast.input_files import WIND, WIND_FIELD
 from fowtio.validation.openfast.runs import find_program, run_program, write_runs
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
+from validation.tools.scorecard.references import read_reference
+from validation.tools.scorecard.simulate import reference_plan
 
 FOLDER = Path(__file__).parents[1] / "scorecard"
 

@@ -21,6 +21,11 @@ from fowtio.study.load_cases import LoadCase, load_case_row
 from fowtio.validation.openfast.deck_values import deck_values
 from model.loads.fatigue import wohler_exponents
 from model.timeseries import sampling
+from validation.tools.scorecard.seeds import (
+    band_variances,
+    expected_maximum,
+    fixed_amplitude_factor,
+)
 
 CHANNELS = {
     **dict.fromkeys(("PtfmSurge", "PtfmSway", "PtfmHeave"), "m"),
@@ -57,7 +62,7 @@ def read_reference(study: Study, case: LoadCase) -> xr.Dataset:
     if records:
         return join_seeds([reduce_record(read_timeseries(f), case, t) for f, t in records])
     path = reference_path(study, case)
-    remake = f"python -m fowtio.scorecard references {path.parent}"
+    remake = f"python -m validation.tools.scorecard references {path.parent}"
     if not path.is_file():
         raise ModelError(f"{path}: the reference does not exist. Create it with: {remake}")
     stored = xr.load_dataset(path, engine="h5netcdf")
@@ -84,7 +89,7 @@ def reduce_record(series: TimeSeries, case: LoadCase, transient: float) -> xr.Da
     if count < 2 or not np.isfinite(data).all():
         raise ModelError(f"{series.source}: expected {2 * BATCH:g} s or more of finite values")
     batches, exponent = np.array_split(data, count), wohler_exponents(list(units))
-    edges, variances = sampling.band_variances(data, step)
+    edges, variances = band_variances(data, step)
     by_batch = {
         "batch_mean": [b.mean(axis=0) for b in batches],
         "batch_variance": [((b - data.mean(axis=0)) ** 2).mean(axis=0) for b in batches],
@@ -128,7 +133,7 @@ def pooled_statistics(reference: xr.Dataset, duration: float) -> pd.DataFrame:
     records = duration / reference.attrs["duration_s"]
 
     def relative_interval(batches: np.ndarray) -> np.ndarray:
-        factor = sampling.fixed_amplitude_factor(batches, variances, bands)
+        factor = fixed_amplitude_factor(batches, variances, bands)
         return sampling.ratio(sampling.half_width(batches, factor), batches.mean(axis=(0, 1)))
 
     columns = {
@@ -136,8 +141,8 @@ def pooled_statistics(reference: xr.Dataset, duration: float) -> pd.DataFrame:
         "mean": means.mean(axis=(0, 1)),
         "std": std,
         "del": equivalent,
-        "maximum": sampling.expected_maximum(reference.batch_maximum.values, records),
-        "minimum": -sampling.expected_maximum(-reference.batch_minimum.values, records),
+        "maximum": expected_maximum(reference.batch_maximum.values, records),
+        "minimum": -expected_maximum(-reference.batch_minimum.values, records),
         "mean_interval": sampling.half_width(means),
         "std_interval": std * relative_interval(variances) / 2,
         "del_interval": equivalent * relative_interval(damage) / m,

@@ -14,8 +14,8 @@ from scipy.integrate import cumulative_trapezoid
 from fowtio.report.chart import INK, Axis, Chart, Curve, Panel, Plot
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, slug, squared
-from fowtio.scorecard.score import HOLDS, MISSING, CaseScore, exceedance
-from fowtio.scorecard.tables import channel_order
+from validation.tools.scorecard.score import HOLDS, MISSING, CaseScore, exceedance
+from validation.tools.scorecard.tables import channel_order
 
 _CLASSES = {
     "holds": "#A6D4EE",

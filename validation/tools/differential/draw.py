@@ -8,8 +8,8 @@ from collections.abc import Mapping
 
 import pandas as pd
 
-from fowtio.differential.compare import AGREES, TOLERANCE
-from fowtio.differential.variants import BASE, COMBINATION, Variant, deck_texts, file_name
+from validation.tools.differential.compare import AGREES, TOLERANCE
+from validation.tools.differential.variants import BASE, COMBINATION, Variant, deck_texts, file_name
 
 PARTS = 4  # single changes in a combination
 
@@ -26,7 +26,7 @@ def combinations_text(
     names = results.index[usable & ~results.module.isin([BASE, COMBINATION])]
     pool, generator = [variants[name] for name in names if name in variants], random.Random(seed)
     bases = list(dict.fromkeys(change.base for change in pool))
-    lines = [f"# python -m fowtio.differential draw {seed} --count {count}"]
+    lines = [f"# python -m validation.tools.differential draw {seed} --count {count}"]
     for k in range(count):
         generator.shuffle(pool)
         parts = [next(change for change in pool if change.base is bases[k % len(bases)])]

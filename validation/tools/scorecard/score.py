@@ -15,9 +15,9 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import atomic_file
 from fowtio.errors import CheckError, ModelError
 from fowtio.results.study_results import run_study
-from fowtio.scorecard.references import pooled_statistics, read_reference
 from fowtio.study.case import Study, load
 from fowtio.study.load_cases import LoadCase
+from validation.tools.scorecard.references import pooled_statistics, read_reference
 
 TOLERANCES = {"mean": 3.0, "std": 5.0, "del": 5.0}  # per cent
 GROSS_ERROR = 15.0  # per cent; a larger error should come with a warning

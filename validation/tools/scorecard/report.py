@@ -11,8 +11,8 @@ from fowtio.atomic import copy_path, inside, write_file
 from fowtio.errors import ModelError
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
 from fowtio.report.table import Table
-from fowtio.scorecard import figures, tables
-from fowtio.scorecard.score import CaseScore, all_scores, read_scores, write_scores
+from validation.tools.scorecard import figures, tables
+from validation.tools.scorecard.score import CaseScore, all_scores, read_scores, write_scores
 
 FOLDER = Path("validation/scorecard")
 BASELINE, PUBLIC_BASELINE = FOLDER / "baseline.csv", FOLDER / "public_decks.csv"

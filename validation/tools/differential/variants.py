@@ -12,13 +12,13 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from fowtio.atomic import copy_path, inside, safe_name, work_folder, write_file
-from fowtio.differential.edits import Value, edited
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.edit import set_channels
 from fowtio.resources import case_folder
-from fowtio.scorecard.references import CHANNELS
 from fowtio.validation.openfast.deck_values import text_values
 from fowtio.validation.openfast.input_files import MAIN
+from validation.tools.differential.edits import Value, edited
+from validation.tools.scorecard.references import CHANNELS
 
 FOLDER = Path("validation/differential")
 BASE, COMBINATION = "base", "combinations"

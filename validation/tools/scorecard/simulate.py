@@ -10,16 +10,16 @@ from fowtio.atomic import atomic_file, work_folder
 from fowtio.errors import ModelError
 from fowtio.formats.series.read import read_timeseries
 from fowtio.progress import log
-from fowtio.scorecard.references import (
+from fowtio.study.case import Study
+from fowtio.study.load_cases import LoadCase
+from fowtio.validation.openfast.runs import Plan, record, run_all, write_runs
+from validation.tools.scorecard.references import (
     fingerprint,
     join_seeds,
     read_reference,
     reduce_record,
     reference_path,
 )
-from fowtio.study.case import Study
-from fowtio.study.load_cases import LoadCase
-from fowtio.validation.openfast.runs import Plan, record, run_all, write_runs
 
 TRANSIENT = 200.0  # s; the runs start near the mean position
 OUTPUT_STEP = 0.05  # s; resolves the second tower and blade modes

@@ -9,7 +9,6 @@ import numpy as np
 import pandas as pd
 
 from fowtio.atomic import atomic_file, write_file
-from fowtio.differential.variants import Variant, fingerprint, write_deck
 from fowtio.errors import ModelError
 from fowtio.fmu.simulation.discon import given_or_rosco
 from fowtio.formats.openfast.edit import set_values
@@ -17,6 +16,7 @@ from fowtio.formats.series.record import Recording, read_record
 from fowtio.progress import log
 from fowtio.validation.openfast.controller import Controller
 from fowtio.validation.openfast.runs import run_program
+from validation.tools.differential.variants import Variant, fingerprint, write_deck
 
 REFERENCES = "references.csv"
 GROUPS = (

@@ -10,8 +10,15 @@ import pandas as pd
 from fowtio.alerts import counted
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns
-from fowtio.scorecard.references import CHANNELS
-from fowtio.scorecard.score import GROSS_ERROR, HOLDS, MISSING, CaseScore, exceedance, gross_errors
+from validation.tools.scorecard.references import CHANNELS
+from validation.tools.scorecard.score import (
+    GROSS_ERROR,
+    HOLDS,
+    MISSING,
+    CaseScore,
+    exceedance,
+    gross_errors,
+)
 
 CRITERION = (
     "A channel holds when its standard deviation σ and its damage-equivalent load (DEL) are within"

@@ -13,9 +13,10 @@ from fowtio.progress import log
 from fowtio.report.document import Bullets, Document
 from fowtio.report.folder import write_document
 from fowtio.report.terminal import print_document, progress_line
-from fowtio.scorecard.draw import FLOATERS, study_text
-from fowtio.scorecard.report import BASELINE, FOLDER, publish, scorecard_document
-from fowtio.scorecard.score import (
+from fowtio.validation.openfast.runs import find_program
+from validation.tools.scorecard.draw import FLOATERS, study_text
+from validation.tools.scorecard.report import BASELINE, FOLDER, publish, scorecard_document
+from validation.tools.scorecard.score import (
     STUDY,
     all_scores,
     changes,
@@ -24,8 +25,7 @@ from fowtio.scorecard.score import (
     score_study,
     write_scores,
 )
-from fowtio.scorecard.simulate import complete_reference
-from fowtio.validation.openfast.runs import find_program
+from validation.tools.scorecard.simulate import complete_reference
 
 app = typer.Typer(help=__doc__, no_args_is_help=True, add_completion=False, rich_markup_mode=None)
 STUDIES = Annotated[Path, typer.Argument(help="folder of study files, or of their folders")]
@@ -97,7 +97,7 @@ def draw(seed: int, folder: Annotated[Path, typer.Argument(help="new folder")]) 
         for floater in FLOATERS:
             deck = os.path.relpath(FOLDER / floater / "main.fst", (folder / floater).resolve())
             write_file(temporary / floater / STUDY, study_text(floater, Path(deck), seed))
-    print(f"next: python -m fowtio.scorecard references {folder} -o {folder / 'runs'}")
+    print(f"next: python -m validation.tools.scorecard references {folder} -o {folder / 'runs'}")
 
 
 if __name__ == "__main__":

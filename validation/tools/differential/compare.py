@@ -12,11 +12,11 @@ import numpy as np
 import pandas as pd
 
 from fowtio.alerts import INFO
-from fowtio.differential.references import CHANNELS, GROUPS, QUANTITIES, outdated
-from fowtio.differential.variants import BASE, Variant, write_deck
 from fowtio.errors import FowtioError, ModelError
 from fowtio.progress import log
 from fowtio.results.study_results import run_study
+from validation.tools.differential.references import CHANNELS, GROUPS, QUANTITIES, outdated
+from validation.tools.differential.variants import BASE, Variant, write_deck
 
 TOLERANCE = 5.0  # per cent
 BASE_TOLERANCE = 10.0  # the errors of base decks include those of OpenFAST's coarse discretisation
@@ -63,7 +63,7 @@ def compare(variants: Sequence[Variant], references: pd.DataFrame, out: Path) ->
     if missing := outdated(list(needed), references):
         raise ModelError(
             f"These decks are new or have changed: {', '.join(v.name for v in missing)}. "
-            "Run them in OpenFAST with: python -m fowtio.differential references"
+            "Run them in OpenFAST with: python -m validation.tools.differential references"
         )
 
     @cache

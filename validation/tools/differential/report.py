@@ -8,11 +8,11 @@ from pathlib import Path
 import pandas as pd
 
 from fowtio.atomic import atomic_file
-from fowtio.differential.compare import AGREES, REPORTED, TOLERANCE, VERDICTS, WRONG
-from fowtio.differential.variants import BASE, COMBINATION, Variant
 from fowtio.report.document import Document
 from fowtio.report.table import Table, columns
-from fowtio.scorecard.report import markdown, replace_block
+from validation.tools.differential.compare import AGREES, REPORTED, TOLERANCE, VERDICTS, WRONG
+from validation.tools.differential.variants import BASE, COMBINATION, Variant
+from validation.tools.scorecard.report import markdown, replace_block
 
 PAGE, RESULTS = Path("docs/validation/differential.md"), "results.csv"
 _FEW = 20  # a selection up to this size is listed in full

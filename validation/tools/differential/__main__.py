@@ -9,16 +9,16 @@ import typer
 
 from fowtio.atomic import output_folder, write_file
 from fowtio.cli.options import presented
-from fowtio.differential import report
-from fowtio.differential.compare import compare as compare_variants
-from fowtio.differential.draw import combinations_text
-from fowtio.differential.references import complete_references, read_references
-from fowtio.differential.variants import FOLDER, Variant, read_variants
 from fowtio.errors import FowtioError, ModelError
 from fowtio.report.document import Document
 from fowtio.report.folder import write_document
 from fowtio.report.terminal import progress_line
 from fowtio.validation.openfast.runs import find_program
+from validation.tools.differential import report
+from validation.tools.differential.compare import compare as compare_variants
+from validation.tools.differential.draw import combinations_text
+from validation.tools.differential.references import complete_references, read_references
+from validation.tools.differential.variants import FOLDER, Variant, read_variants
 
 app = typer.Typer(help=__doc__, no_args_is_help=True, add_completion=False, rich_markup_mode=None)
 ONLY = Annotated[str, typer.Argument(help="only the decks whose name contains this text")]
@@ -57,7 +57,7 @@ def draw(seed: int, count: Annotated[int, typer.Option(min=1, help="combinations
     """Replace the combinations by those of a seed."""
     variants, results = read_variants(FOLDER), report.read_results(FOLDER / report.RESULTS)
     write_file(FOLDER / "combinations.toml", combinations_text(variants, results, seed, count))
-    print("next: python -m fowtio.differential references")
+    print("next: python -m validation.tools.differential references")
 
 
 def _selected(variants: Mapping[str, Variant], text: str) -> list[Variant]:

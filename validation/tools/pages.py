@@ -1,0 +1,76 @@
+"""Write the reference pages of the input files: `python -m validation.tools.pages`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from importlib import import_module
+from pathlib import Path
+
+from fowtio.atomic import write_file
+from fowtio.study.form import REQUIRED, Form, Table, Value
+from validation.tools.deck_inputs import inputs_page
+
+PAGE = Path(__file__).resolve().parents[2] / "docs" / "reference" / "study_file.md"
+INPUTS = PAGE.with_name("deck_inputs.md")
+BLOCK = re.compile(r"(<!-- reference: (.+?) -->\n).*?(<!-- end -->)", re.DOTALL)
+
+
+def form_of(name: str) -> Form:
+    """Return the form of a dotted name; behind a mapping stands a key."""
+    module, _, attribute = name.partition(".study.")
+    file, attribute, *key = attribute.split(".")
+    form = getattr(import_module(f"{module}.study.{file}"), attribute)
+    return form[key[0]] if key else form
+
+
+def written(page: str) -> str:
+    """Return the page with the reference of every form that it names."""
+    return BLOCK.sub(lambda m: f"{m[1]}\n{reference_page(form_of(m[2]))}\n{m[3]}", page)
+
+
+def with_inputs(page: str) -> str:
+    """Return the page of deck inputs with the current tables after its comment."""
+    return f"{page.partition('-->')[0]}-->\n\n{inputs_page()}"
+
+
+def reference_page(form: Form) -> str:
+    """Reference of an input file as Markdown tables.
+
+    Returns
+    -------
+    str
+        One table of the named values, and one for the columns of every table.
+    """
+    items = form.items().values()
+    rows = [_reference_row(i) for i in items if isinstance(i, Value)]
+    parts = [_markdown(("name", "value", "default", "meaning"), rows)] if rows else []
+    for table in (i for i in items if isinstance(i, Table)):
+        columns = _markdown(
+            ("column", "value", "default", "meaning"), [_reference_row(c) for c in table.columns]
+        )
+        parts.append(f"Table of {table.help}, below `{table.name}`:\n\n{columns}")
+    return "\n\n".join(parts) + "\n"
+
+
+def _reference_row(item: Value) -> tuple[str, ...]:
+    """Name, kind of value, default and meaning."""
+    kind = item.kind.expected.removeprefix("a ").removeprefix("an ")
+    unit = f" ({item.kind.unit})" if item.kind.unit else ""
+    if item.default is REQUIRED:
+        default = "required"
+    elif item.default in (None, (), "") or item.default != item.default:
+        default = "-"
+    else:
+        default = item.kind.write(item.default)
+    return item.name, kind + unit, default, item.help
+
+
+def _markdown(header: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
+    lines = [header, ["---"] * len(header), *rows]
+    return "\n".join(f"| {' | '.join(cell.replace('|', '/') for cell in row)} |" for row in lines)
+
+
+if __name__ == "__main__":
+    write_file(INPUTS, with_inputs(INPUTS.read_text(encoding="utf-8")))
+    write_file(PAGE, written(PAGE.read_text(encoding="utf-8")))
