@@ -17,8 +17,8 @@ from fowtio.optimisation.run import (
     objective_bases,
     relative_values,
 )
-from fowtio.optimisation.sensitivity import Findings, Sensitivity, Shown, relative_objectives
-from fowtio.optimisation.tables import dimension_label, label, lowered, relative_of, said, unit, why
+from fowtio.optimisation.sensitivity import Findings, Sensitivity, Shown
+from fowtio.optimisation.tables import dimension_label, label, lowered, said, unit, why
 from fowtio.report.chart import (
     AMBER,
     BLUE,
@@ -167,8 +167,6 @@ _MARKERS: dict[str, tuple[str, Marker, float, bool]] = {  # colour, shape, width
     "picks": (INK, "circle", 12, True),
     "reference": (INK, "square", 8, False),
     "optima of other stages": (GREEN, "diamond", 8, False),
-    "published, evaluated here": (ORANGE, "triangle", 8, False),
-    "published, as printed": (ORANGE, "triangle", 8, True),
     "feasible": (BLUE, "circle", 6, False),
     "infeasible": (ORANGE, "circle", 6, True),
     "optimum": (INK, "circle", 10, False),
@@ -199,10 +197,7 @@ def pareto(result: OptimisationResult, findings: Findings, name: str) -> Drawing
         plot = Plot(curves=curves, y=linear_axis(extent[:, k], zero=False), height=360)
         panels.append(Panel(title=names[k], x=x, plots=[plot], marks=marks, width=FULL))
     figure = Chart(panels=panels, columns=1)
-    caption = (
-        "Non-dominated designs (Pareto front). Published designs twice: evaluated with "
-        "the model here, and as printed, each over its own base."
-    )
+    caption = "Non-dominated designs (Pareto front)."
     title = f"Stage {name}: Pareto front"
     return Drawing(name=f"pareto_{name}", group=name, title=title, caption=caption, figure=figure)
 
@@ -227,32 +222,7 @@ def _pareto_points(
         **{text: relative_values(s, a, rows, result.stages) for text, rows in groups.items()},
         "reference": np.array([reference]) / base,
         "optima of other stages": np.array(others).reshape(-1, len(base)) / base,
-        **_published_points(result, findings, name),
     }
-
-
-def _published_points(
-    result: OptimisationResult, findings: Findings, name: str
-) -> dict[str, np.ndarray]:
-    """Return the relative objectives of a stage's published designs, recomputed and as printed."""
-    objectives, pairs = result.stages[name].stage.objectives, relative_objectives(result)
-    listed = [f for f in findings.published if f.published.stage == name]
-    if not listed:
-        return {}
-    found = [
-        [
-            relative_of(result, findings, f, n)
-            if n in pairs
-            else (f.values.get(n), None, f.published.values.get(n))
-            for n in objectives
-        ]
-        for f in listed
-    ]
-    values = np.array(
-        [[[np.nan if v is None else v for v in three] for three in row] for row in found],
-        dtype=float,
-    )
-    return {"published, evaluated here": values[..., 0], "published, as printed": values[..., 2]}
 
 
 def parallel(result: OptimisationResult, name: str) -> Drawing:

@@ -15,14 +15,8 @@ from fowtio.optimisation import tables
 from fowtio.optimisation.archive import failed_constraints
 from fowtio.optimisation.evaluate import needed_cases
 from fowtio.optimisation.run import OptimisationResult, StageResult, relative_values
-from fowtio.optimisation.sensitivity import (
-    Findings,
-    PublishedFinding,
-    Sensitivity,
-    Shown,
-    relative_objectives,
-)
-from fowtio.optimisation.statements import assumptions, differences, sensitivity_statement, signed
+from fowtio.optimisation.sensitivity import Findings, Sensitivity, Shown
+from fowtio.optimisation.statements import assumptions, sensitivity_statement, signed
 from fowtio.optimisation.tables import label, percent, unit
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
@@ -39,7 +33,7 @@ _SI = {
     "MEUR": "EUR",
 }
 _UNITS = {
-    **dict.fromkeys(("ga_gap", "relative", "relative_difference", "margin"), "-"),
+    **dict.fromkeys(("ga_gap", "relative", "margin"), "-"),
     **dict.fromkeys(
         ("generations", "seed", "realisations", "sampling_tolerance", "wind_grid"), "-"
     ),
@@ -56,10 +50,9 @@ _UNITS = {
 
 
 def optimisation_document(result: OptimisationResult, findings: Findings) -> Document:
-    """Return the searches, optima, cost and published designs of an optimisation."""
+    """Return the searches, optima and cost of an optimisation."""
     shown = _report_tables(result, findings)
     optima, searches, *load_cases = shown["Optima"]
-    published = [tables.relative_table(result, findings), tables.published_table(findings)]
     return Document(
         name="optimisation",
         title=result.study.title,
@@ -69,7 +62,7 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
             cards=_cards(result),
         ),
         alerts=_alerts(result, findings),
-        summary=[searches, optima, *load_cases, shown["Cost"][0], *published],
+        summary=[searches, optima, *load_cases, shown["Cost"][0]],
         sections=_sections(result, findings, shown),
         sheets=list(shown.items()),
         drawings=lambda: _drawings(result, findings),
@@ -111,11 +104,6 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
 def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, list[Table]]:
     """Return all tables by the sheet of the workbook that they stand in."""
     stages = {f"Stage {n}": _stage_tables(result, findings, n) for n in result.stages}
-    compared = (
-        tables.beside_table(result, findings),
-        tables.relative_table(result, findings),
-        tables.published_table(findings),
-    )
     return {
         "Optima": [
             tables.optima_table(result, findings),
@@ -127,7 +115,6 @@ def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, 
             tables.sensitivity_table(result, findings, n) for n in findings.sensitivities
         ],
         "Cost": [tables.cost_table(findings), tables.quantity_table(findings)],
-        "Published": [table for table in compared if table],
     }
 
 
@@ -165,7 +152,6 @@ def _sections(
         )
     words = [sensitivity_statement(result, findings, n) for n in findings.sensitivities]
     around = Figures([f"sensitivity_{n}" for n in findings.sensitivities])
-    compared = shown["Published"]
     return [
         *out,
         Section(
@@ -174,10 +160,6 @@ def _sections(
             fold=tuple(shown["Sensitivities"]),
         ),
         Section("Cost", (shown["Cost"][0], Figures(["cost"])), fold=(shown["Cost"][1],)),
-        Section(
-            "Comparison with the publication",
-            (Bullets("", differences(result, findings)), *compared) if compared else (),
-        ),
         Section("Assumptions", (Bullets("", assumptions(result)),)),
     ]
 
@@ -219,11 +201,10 @@ def _cards(result: OptimisationResult) -> list[Card]:
 
 
 def _data(result: OptimisationResult, findings: Findings) -> dict:
-    """Return reference, stages and published designs."""
+    """Return the reference and the stages as JSON data."""
     names = {
         *result.reference_values,
         *(n for s in result.stages.values() for n in s.archive.names),
-        *(n for f in findings.published for n in f.values),
     }
     return {
         "file": result.study.path,
@@ -235,8 +216,6 @@ def _data(result: OptimisationResult, findings: Findings) -> dict:
             "cost_items": _items(findings.reference),
         },
         "stages": {n: _stage(result, findings, n) for n in result.stages},
-        "published": [_published(result, findings, f) for f in findings.published],
-        "differences": differences(result, findings),
         "assumptions": assumptions(result),
         "units": {
             **_UNITS,
@@ -330,27 +309,4 @@ def _sensitivity(objective: str, moved: Sensitivity) -> dict:
         "variable_value": moved.value,
         "objective": [_si(objective, value) for value in moved.of(objective)],
         "not_allowed": [tables.why(broken) for broken in moved.broken],
-    }
-
-
-def _published(result: OptimisationResult, findings: Findings, item: PublishedFinding) -> dict:
-    def compared(name: str, printed: float | None) -> dict:
-        change = tables.percent(item.values[name], printed)
-        return {
-            "here": _si(name, item.values[name]),
-            "printed": _si(name, printed),
-            "relative_difference": None if change is None else change / 100,
-        }
-
-    bases = ("here", "same_base", "printed")
-    return {
-        "name": item.published.name,
-        "stage": item.published.stage,
-        **_dimensions(result, item.design),
-        "values": {n: compared(n, printed) for n, printed in item.printed.items()},
-        "relative": {
-            n: dict(zip(bases, tables.relative_of(result, findings, item, n), strict=True))
-            for n in relative_objectives(result)
-        },
-        "broken": [tables.why((broken,)) for broken in item.broken],
     }

@@ -332,7 +332,6 @@ def _reference_names(study: OptimisationStudy) -> list[str]:
         + [c.quantity for c in study.constraints]
         + [n.format(study.cost_case) for n in SHOWN]
     )
-    names += [q for p in study.published for q in p.values]
     return list(
         dict.fromkeys(
             n

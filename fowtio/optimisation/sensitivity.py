@@ -1,4 +1,4 @@
-"""Evaluations for the report: optima, their sensitivities, and published designs."""
+"""Evaluations for the report: optima and their sensitivities."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ from fowtio.optimisation.design import Design
 from fowtio.optimisation.evaluate import evaluate
 from fowtio.optimisation.run import OptimisationResult, StageResult
 from fowtio.progress import log
-from fowtio.study.optimisation import Published
 from model.design.quantities import Constraint, Evaluation
 from model.design.space import DesignSpace, DesignVariable
 
@@ -89,29 +88,6 @@ class Sensitivity:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class PublishedFinding:
-    """A published design evaluated here.
-
-    Attributes
-    ----------
-    printed : dict of str to float or None
-        Published quantities and the objectives of its stage, None where nothing is printed.
-    design : (5,) array
-        Dimensions; those not published are the ones of the stage's space [m].
-    values : dict of str to float
-        By quantity, in the units of the reports; NaN where a check before failed.
-    broken : tuple
-        Constraints of its stage that it breaks here, or the reason why it cannot be evaluated.
-    """
-
-    published: Published
-    printed: dict[str, float | None]
-    design: np.ndarray
-    values: dict[str, float]
-    broken: tuple[Constraint | str, ...]
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
 class Findings:
     """What a report needs beside the result of an optimisation.
 
@@ -126,7 +102,6 @@ class Findings:
     reference: Shown
     shown: dict[str, Shown]
     sensitivities: dict[str, tuple[Sensitivity, ...]]
-    published: tuple[PublishedFinding, ...]
 
     @property
     def designs(self) -> tuple[Shown, ...]:
@@ -154,10 +129,7 @@ def findings_of(result: OptimisationResult) -> Findings:
         if stage.best is not None:
             log.info(f"varying each variable about the optimum of stage {name}")
             moved[name] = sensitivities(result, name)
-    log.info("evaluating the published designs")
-    return Findings(
-        reference=reference, shown=shown, sensitivities=moved, published=published_findings(result)
-    )
+    return Findings(reference=reference, shown=shown, sensitivities=moved)
 
 
 def shown_row(stage: StageResult) -> int:
@@ -250,42 +222,4 @@ def binding(stage: StageResult, moved: Sequence[Sensitivity]) -> tuple[Constrain
             c.excess(values[np.isfinite(values)]) > 0
         ):
             out.append(c)
-    return tuple(out)
-
-
-def relative_objectives(result: OptimisationResult) -> dict[str, str]:
-    """Return, for each relative objective, the stage whose optimum it is divided by."""
-    stages = [s.stage for s in result.stages.values()]
-    return {
-        n: s.relative_to
-        for s in stages
-        if s.relative_to in result.stages and result.stages[s.relative_to].best is not None
-        for n in s.objectives
-    }
-
-
-def published_findings(result: OptimisationResult) -> tuple[PublishedFinding, ...]:
-    """Evaluate the published designs: printed quantities, objectives and constraints."""
-    listed = [p for p in result.study.published if p.stage in result.stages]
-    out = []
-    for name in dict.fromkeys(p.stage for p in listed):
-        stage, group = result.stages[name], [p for p in listed if p.stage == name]
-        wanted = (
-            [q for p in group for q in p.values]
-            + list(stage.stage.objectives)
-            + [c.quantity for c in stage.constraints]
-        )
-        wanted += relative_objectives(result)
-        designs = stage.space.completed(np.stack([p.design for p in group]))
-        found = evaluate(result.model, designs, wanted)
-        out += [
-            PublishedFinding(
-                published=p,
-                printed=dict.fromkeys(stage.stage.objectives) | p.values,
-                design=designs[k],
-                values=dict(zip(found.names, found.values[k].tolist(), strict=True)),
-                broken=broken(stage.constraints, found, k),
-            )
-            for k, p in enumerate(group)
-        ]
     return tuple(out)

@@ -1,4 +1,4 @@
-"""Tables of an optimisation: designs, constraints, costs, sensitivities and published values."""
+"""Tables of an optimisation: designs, constraints, costs and sensitivities."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import numpy as np
 
 from fowtio.optimisation.archive import failed_constraints
 from fowtio.optimisation.run import SHOWN, OptimisationResult, StageResult, relative_values
-from fowtio.optimisation.sensitivity import Findings, binding, relative_objectives, shown_row
+from fowtio.optimisation.sensitivity import Findings, binding, shown_row
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from model.design.quantities import QUANTITIES, split_name
 from model.design.space import DIMENSIONS
@@ -421,112 +421,3 @@ def variable_label(variable) -> str:
         if variable.relative_to is None
         else f"{text} less {lowered(dimension_label(variable.relative_to))}"
     )
-
-
-def published_table(findings: Findings) -> Table | None:
-    """Return the published designs: printed values, recomputed values and their difference."""
-    if not findings.published:
-        return None
-    names = list(dict.fromkeys(n for f in findings.published for n in f.printed))
-    text = labels(names)
-    cells = {
-        "Design": lambda item: item[0].published.name,
-        "Stage": lambda item: item[0].published.stage,
-        "Quantity": lambda item: text[item[1]],
-        "Unit": lambda item: unit(item[1]),
-        f"Here [{ROW}]": lambda item: item[0].values[item[1]],
-        f"Printed [{ROW}]": lambda item: item[2],
-        "Difference [%:.1f]": lambda item: percent(item[0].values[item[1]], item[2]),
-    }
-    items = [(f, n, printed) for f in findings.published for n, printed in f.printed.items()]
-    title = "Published designs, recomputed"
-    return table_of("published", title, items, cells, case_note(names))
-
-
-def relative_table(result: OptimisationResult, findings: Findings) -> Table | None:
-    """Return the published designs with their objectives relative to a stage's optimum.
-
-    That is the computed optimum or the published one; the printed ratio follows.
-    """
-    pairs = relative_objectives(result)
-    if not findings.published:
-        return None
-    cells = {
-        "Design": lambda f: f.published.name,
-        "Stage": lambda f: f.published.stage,
-        **dimension_cells(lambda f: f.design),
-        **{
-            f"f{k + 1} {text} [:.3f]": lambda f, n=n, j=j: relative_of(result, findings, f, n)[j]
-            for k, n in enumerate(pairs)
-            for j, text in enumerate(("here", "same base", "printed"))
-        },
-        "Constraints here": lambda f: why(f.broken) or "kept",
-    }
-    what = "; ".join(
-        f"f{k + 1}: {said(n)} over that of stage {base}"
-        for k, (n, base) in enumerate(pairs.items())
-    )
-    note = (
-        f"{what}. Here: relative to the computed optimum. Same base: relative to the recomputed"
-        " published optimum. Printed: the published ratio."
-    )
-    title = "Published designs, relative objectives and constraints"
-    return table_of("relative", title, findings.published, cells, note if pairs else "")
-
-
-def relative_of(
-    result: OptimisationResult, findings: Findings, item, name: str
-) -> tuple[float | None, float | None, float | None]:
-    """Return a quantity relative to the computed and the published optimum, and as printed."""
-    of = relative_objectives(result)[name]
-    base = result.stages[of]
-    ours = float(base.archive.value(name, base.best)) if name in base.archive.names else None
-    theirs = next((f for f in findings.published if f.published.stage == of), None)
-    here, printed = item.values.get(name), item.published.values.get(name)
-    return (
-        _ratio(here, ours),
-        _ratio(here, theirs.values.get(name) if theirs else None),
-        _ratio(printed, theirs.published.values.get(name) if theirs else None),
-    )
-
-
-def _ratio(value, base) -> float | None:
-    if value is None or base is None or not np.isfinite([value, base]).all() or not base:
-        return None
-    return float(value / base)
-
-
-def beside_table(result: OptimisationResult, findings: Findings) -> Table | None:
-    """Return the computed and the recomputed published optima, with the printed values below."""
-    published = {
-        n: [f for f in findings.published if f.published.stage == n]
-        for n, s in result.stages.items()
-        if s.best is not None
-    }
-    if not any(published.values()):
-        return None
-    names = list(
-        dict.fromkeys(
-            n
-            for f in findings.published
-            for n in (*result.stages[f.published.stage].stage.objectives, *f.published.values)
-        )
-    )
-    rows: list[tuple[str, str, np.ndarray, Callable[[str], float | None]]] = []
-    for stage, group in published.items():
-        shown = findings.shown[stage]
-        if group:
-            rows.append((stage, "optimum here", shown.design, shown.value))
-        for f in group:
-            name = f.published.name
-            rows.append((stage, f"{name}, evaluated here", f.design, f.values.get))
-            rows.append((stage, f"{name}, printed", f.design, f.published.values.get))
-    cells = {
-        "Stage": lambda row: row[0],
-        "Design": lambda row: row[1],
-        **dimension_cells(lambda row: row[2]),
-        "Line length ratio [:.4f]": lambda row: float(result.model.line_slack(row[2][None])[0]),
-        **quantity_cells(names, lambda row, n: row[3](n)),
-    }
-    title = "Computed and published optima"
-    return table_of("beside", title, rows, cells, case_note(names))

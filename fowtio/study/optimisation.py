@@ -301,7 +301,7 @@ OPTIMISATION_FILE = Form(
             Table(
                 "NPublished",
                 "published",
-                "published designs",
+                "published designs for validation/scripts/published_designs.py",
                 entries(Published) + _DESIGN,
                 further=number(),
             ),

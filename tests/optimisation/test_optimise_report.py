@@ -1,5 +1,5 @@
-"""The report of an optimisation: files, tables against the archive, JSON with its units,
-differences from a publication.
+"""The report of an optimisation: files, tables against the archive, JSON with its units;
+and the script that recomputes published designs.
 """
 
 import json
@@ -17,13 +17,14 @@ from fowtio.optimisation.figures import shown_range
 from fowtio.optimisation.report import optimisation_document
 from fowtio.optimisation.run import optimise_study
 from fowtio.optimisation.sensitivity import findings_of
-from fowtio.optimisation.statements import assumptions, differences, sensitivity_statement
+from fowtio.optimisation.statements import assumptions, sensitivity_statement
 from fowtio.report.folder import write_document
 from fowtio.report.serialise import plain
 from fowtio.report.terminal import print_document
 from fowtio.study.optimisation import FrequencyBand, Published, load_optimisation
 from model.design.quantities import QUANTITIES, Constraint, split_name
 from model.design.space import DIMENSIONS, DesignVariable
+from validation.scripts import published_designs
 
 pytestmark = pytest.mark.extended
 
@@ -113,7 +114,7 @@ def test_report_workbook_and_figures_appear(result, findings, tmp_path):
         "cost",
     } <= stems
     text = unescape(next(f for f in files if f.suffix == ".html").read_text(encoding="utf-8"))
-    for sentence in (*differences(result, findings), *assumptions(result)):
+    for sentence in assumptions(result):
         assert sentence in text
     for stem in stems:
         assert f'id="{stem}"' in text, f"{stem} is drawn but not in the report"
@@ -125,7 +126,6 @@ def test_report_workbook_and_figures_appear(result, findings, tmp_path):
         "Stage fatigue",
         "Sensitivities",
         "Cost",
-        "Published",
     ]
 
 
@@ -219,36 +219,27 @@ def test_two_bounds_on_one_quantity_are_counted_apart(result):
     assert counted[f"breaks {tables.bound(tight)}"] == 2
 
 
-def test_published_differences(result, findings):
-    """Differences are those of our values from the printed ones; relative values use the base they
-    say.
-    """
-    first = next(f for f in findings.published if f.published.name == "first")
-    one = next(f for f in findings.published if f.published.name == "1")
-    rows = [r for r in tables.published_table(findings).rows if r[0] == "1" and r[2] == "Cost"]
-    assert len(rows) == 1
-    _, _, _, _, here, printed, difference = rows[0]
-    assert (here, printed) == (one.values["cost"], 4.660)
-    assert difference == pytest.approx(100 * (here / 4.660 - 1), rel=1e-9)  # rounding alone
-    ours, same, as_printed = tables.relative_of(result, findings, one, "cost")
-    base = result.stages["ultimate"]
-    assert ours == pytest.approx(
-        one.values["cost"] / base.archive.value("cost", base.best), rel=1e-12
-    )
-    assert same == pytest.approx(one.values["cost"] / first.values["cost"], rel=1e-12)
+def test_published_designs_are_recomputed(result):
+    designs = published_designs.recomputed(result)
+    assert len(designs) == 9
+    cost = designs["cost"].droplevel(0)
+    row = published_designs.comparison(result, designs).loc["pareto", "1", "cost"]
+    assert (row["here"], row["printed"]) == (cost["1"], 4.660)
+    # rounding alone
+    assert row["difference [%]"] == pytest.approx(100 * (cost["1"] / 4.660 - 1), rel=1e-9)
+    assert row["ratio here"] == pytest.approx(cost["1"] / cost["first"], rel=1e-12)
     # table 32 of the source thesis prints 0.553 for this design: three digits of 4.660 / 8.420
-    assert as_printed == pytest.approx(0.553, abs=6e-4)
+    assert row["ratio printed"] == pytest.approx(0.553, abs=6e-4)
+    # The search evaluates the design of the third stage by the same computation.
+    third = result.stages["fatigue"].archive.evaluate(result.study.published[-1].design[None])
+    assert cost.iloc[-1] == pytest.approx(third.values[0, third.names.index("cost")], rel=1e-12)
 
 
-def test_published_designs_are_the_very_same_designs(result, findings):
-    """The published design of the third stage as a pick of the archive's evaluate has the values of
-    the table.
-    """
-    third = findings.published[-1]
-    found = result.stages["fatigue"].archive.evaluate(third.published.design[None])
-    assert third.values["cost"] == pytest.approx(
-        found.values[0, found.names.index("cost")], rel=1e-12
-    )  # the same computation
+def test_published_designs_are_printed_beside_the_optima(result, monkeypatch, capsys):
+    monkeypatch.setattr(published_designs, "optimise_study", lambda study, folder: result)
+    published_designs.main("tuscany", "results")
+    printed = capsys.readouterr().out
+    assert all(f"Stage {name}, published" in printed for name in result.stages)
 
 
 def test_sensitivity_moves_one_variable_alone(result, findings):
@@ -344,7 +335,6 @@ def test_json_has_units_for_all_numbers(result, findings, tmp_path):
     assert out["stages"]["pareto"]["optimum"] is None
     assert len(out["stages"]["pareto"]["pareto"]) == len(result.stages["pareto"].front)
     assert all(p in out["stages"]["pareto"]["pareto"] for p in out["stages"]["pareto"]["picks"])
-    assert len(out["published"]) == 9
 
 
 def test_cost_items_sum_to_the_cost(result, findings):
@@ -356,7 +346,7 @@ def test_cost_items_sum_to_the_cost(result, findings):
     )
 
 
-def test_every_design_of_a_small_space_without_publication(grid_result, tmp_path, capsys):
+def test_every_design_of_a_small_space(grid_result, tmp_path, capsys):
     findings = findings_of(grid_result)
     files = write_document(
         optimisation_document(grid_result, findings), tmp_path / "out", images=True
@@ -371,8 +361,6 @@ def test_every_design_of_a_small_space_without_publication(grid_result, tmp_path
         "lines",
         "cost",
     }
-    assert differences(grid_result, findings) == []
-    assert tables.relative_table(grid_result, findings) is None
     out = plain(optimisation_document(grid_result, findings))
     only = grid_result.stages["only"]
     assert out["stages"]["only"]["evaluations"] == 12
@@ -383,12 +371,10 @@ def test_every_design_of_a_small_space_without_publication(grid_result, tmp_path
     )
     # against every design of the space, though the stage itself never went downhill
     assert out["stages"]["search"]["ga_gap"] == pytest.approx(mine / least - 1, abs=1e-12)
-    assert "published" not in " ".join(assumptions(grid_result))
     print_document(optimisation_document(grid_result, findings))
     shown = capsys.readouterr().out
     titles = ("Stages", "Optima and reference design", "Cost by item")
     assert all(f"\n{title}\n" in shown for title in titles)
-    assert "ublished" not in shown
 
 
 def test_a_published_design_is_completed_by_the_space(grid_result):
@@ -402,17 +388,16 @@ def test_a_published_design_is_completed_by_the_space(grid_result):
         design=np.array([15.0, 43.0, 24.0, np.nan, np.nan]),
         values={"pitch_peak:rated": 2.0, "mooring_stiffness": 1.0},
     )
-    found = findings_of(replace(grid_result, study=replace(study, published=(printed,)))).published[
-        0
-    ]
-    assert found.design[3] == grid_result.reference.dimensions["anchor_radius"]
+    with_published = replace(grid_result, study=replace(study, published=(printed,)))
+    design = published_designs.recomputed(with_published).iloc[0]
+    assert design["anchor_radius"] == grid_result.reference.dimensions["anchor_radius"]
     only = grid_result.stages["only"].archive
     row = np.flatnonzero(np.all(only.designs[:, :3] == [15.0, 43.0, 24.0], axis=1))[0]
-    assert found.values["pitch_peak:rated"] == pytest.approx(
+    assert design["pitch_peak:rated"] == pytest.approx(
         only.value("pitch_peak:rated", row), rel=1e-6
     )  # what rounding in the single-precision iterations of drag leaves; the documentation says so
     # bisected to a micrometre of some 830 m of line
-    assert found.values["mooring_stiffness"] == pytest.approx(
+    assert design["mooring_stiffness"] == pytest.approx(
         grid_result.reference.floater.at_rest.stiffness[0, 0] * 1e-3, rel=1e-5
     )
 
