@@ -77,9 +77,6 @@ def validate(
     ] = True,
     figures: FIGURES = True,
     images: IMAGES = False,
-    choices: Annotated[
-        bool, option("also compare the drag models and tower-base loads that a study can choose")
-    ] = False,
     strict: Annotated[
         bool,
         typer.Option("--strict", help="also exit with status 3 if the verdict is inconclusive"),
@@ -97,7 +94,7 @@ def validate(
     from fowtio.validation.study import validate_study
 
     folder = output_folder(out, f"{case.stem}_validation")
-    validation = validate_study(load(case), quadratic_drag=quadratic_drag, choices=choices)
+    validation = validate_study(load(case), quadratic_drag=quadratic_drag)
     return write_document(
         validation_document(validation, strict=strict), folder, figures=figures, images=images
     )

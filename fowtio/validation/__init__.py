@@ -8,5 +8,5 @@ load case with its `reference` twice:
 
 The RAOs of the replay are judged first. `evaluation` turns the errors into the checks of
 `criteria`, from which every verdict follows. `tabulated` compares tables of spectra or RAOs,
-`decay` free decays, and `choices` the options of a study.
+and `decay` free decays.
 """

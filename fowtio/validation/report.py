@@ -118,7 +118,6 @@ def _summary(study: StudyValidation, cases: Sequence[Case]) -> Iterator[Block]:
             " assign them, if the model has that output or degree of freedom."
         )
     yield tables.decay_table(study.decays)
-    yield from study.choice_tables
     yield tables.findings(cases)
     yield tables.summary(cases)
 
@@ -186,7 +185,6 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         ),
         *(_case_section(study, comparison) for comparison in comparisons),
         Section("Decay tests", (tables.decay_table(decays), Figures(group="decays"))),
-        Section("Options of the study", study.choice_tables),
         Section("Method", (Bullets("", METHOD), settings), fold=[tables.settings(comparisons)]),
         Section("Review", [_SIGNATURES]),
     ]
@@ -216,7 +214,6 @@ def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path
     return [
         *sheets,
         ("Decay tests", [tables.decay_table(study.decays)]),
-        ("Options", study.choice_tables),
         ("Settings", [tables.settings(study.comparisons), versions()]),
         ("Files", [input_table(inputs)]),
     ]
@@ -238,7 +235,6 @@ def _write_csv(numbers: Numbers, path: Path) -> None:
 def _data(study: StudyValidation) -> dict:
     """Return all comparisons; `channels` are those of the first reference."""
     references = [_reference(c) for c in study.comparisons]
-    choices = {"drag_models": study.drag_models, "tower_loads": study.tower_loads}
     return {
         "units": {"errors": "fraction", "segment": "s", "prediction_duration": "s"},
         "meaning": MEANING,
@@ -255,7 +251,6 @@ def _data(study: StudyValidation) -> dict:
         "references": references,
         "decays": {d.channel: d for d in study.decays},
         "decay_tests": [{"channel": d.channel, "result": d} for d in study.decays],
-        **(choices if study.choice_tables else {}),
     }
 
 

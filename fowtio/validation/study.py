@@ -11,20 +11,12 @@ from fowtio.alerts import PASS, Alert, by_severity, concerning, require_plausibl
 from fowtio.analysis.assembly import Assembly, assemble_study
 from fowtio.checks import assembly_alerts
 from fowtio.errors import CaseError, Problem
-from fowtio.report.table import Table
 from fowtio.study.case import Study
 from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Reference
-from fowtio.validation.choices import (
-    DragComparison,
-    TowerComparison,
-    choice_tables,
-    compare_drag_models,
-    compare_tower_loads,
-)
 from fowtio.validation.comparison import validate
 from fowtio.validation.decay import DecayComparison, compare_decay
 from fowtio.validation.reference.records import check_recorded_sea
-from fowtio.validation.results import WAVES, Case, Validation, verdict_of
+from fowtio.validation.results import Case, Validation, verdict_of
 from fowtio.validation.tables import channel_tables
 from model.describe import brief_repr
 
@@ -33,19 +25,11 @@ Row = TypeVar("Row", Reference, DecayReference)
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class StudyValidation:
-    """A study against all of its references.
-
-    Attributes
-    ----------
-    tower_loads : tuple of TowerComparison
-        Both empty unless asked for.
-    """
+    """A study against all of its references."""
 
     assembly: Assembly
     comparisons: tuple[Validation, ...]
     decays: tuple[DecayComparison, ...] = ()
-    drag_models: tuple[DragComparison, ...] = ()
-    tower_loads: tuple[TowerComparison, ...] = ()
 
     __repr__ = brief_repr
 
@@ -78,23 +62,14 @@ class StudyValidation:
         alerts = concerning(assembly_alerts(self.assembly), (c.state for c in self.comparisons))
         return tuple(by_severity([*alerts, *(a for c in self.comparisons for a in c.alerts)]))
 
-    @property
-    def choice_tables(self) -> tuple[Table, ...]:
-        """Tables of drag models and tower loads."""
-        return choice_tables(self.drag_models, self.tower_loads)
 
-
-def validate_study(
-    study: Study, *, quadratic_drag: bool = True, choices: bool = False
-) -> StudyValidation:
+def validate_study(study: Study, *, quadratic_drag: bool = True) -> StudyValidation:
     """Compare a study with all references that it names.
 
     Parameters
     ----------
     quadratic_drag : bool
         Also solve every wave record with quadratic drag.
-    choices : bool
-        Also compare all drag models, and both ways to the tower-base loads.
 
     Raises
     ------
@@ -114,16 +89,7 @@ def validate_study(
         for reference in study.references
     )
     decays = tuple(compare_decay(assembly, with_use(d, study)) for d in study.decays)
-    if not choices:
-        return StudyValidation(assembly=assembly, comparisons=comparisons, decays=decays)
-    in_waves = [r for r, c in zip(study.references, comparisons, strict=True) if c.kind == WAVES]
-    return StudyValidation(
-        assembly=assembly,
-        comparisons=comparisons,
-        decays=decays,
-        drag_models=compare_drag_models(assembly, in_waves[0]) if in_waves else (),
-        tower_loads=tuple(row for c in comparisons for row in compare_tower_loads(assembly, c)),
-    )
+    return StudyValidation(assembly=assembly, comparisons=comparisons, decays=decays)
 
 
 def with_use(reference: Row, study: Study) -> Row:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from fowtio.validation.choices import compare_drag_models, compare_tower_loads
+from validation.scripts.model_options import compare_drag_models, compare_tower_loads
 
 
 def test_integrated_loads_are_closer_than_modal_stiffness(oc4, oc4_validation):

@@ -1,20 +1,26 @@
-"""Options of a study against its reference: drag models, and ways to the tower-base loads."""
+"""Drag models and definitions of the tower-base loads against the references of a study.
+
+python validation/scripts/model_options.py STUDY
+"""
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly, assemble_model
+from fowtio.analysis.assembly import Assembly, assemble_model, assemble_study
 from fowtio.errors import ModelError
 from fowtio.progress import log
+from fowtio.report.document import Document
 from fowtio.report.table import Table, table_of
+from fowtio.report.terminal import print_document
+from fowtio.study.case import load
 from fowtio.study.references import Reference
 from fowtio.validation.comparison import validate
-from fowtio.validation.results import SpectralValidation, Validation
-from model.describe import quantity
+from fowtio.validation.results import WAVES, SpectralValidation, Validation
 from model.timeseries.errors import amplitude_error, rao_error
 
 DRAG_MODELS = {
@@ -77,7 +83,7 @@ class TowerComparison:
     band: tuple[float, float]
     full: float
     modal: float
-    fraction: float = quantity(key="share")
+    fraction: float
 
 
 def compare_drag_models(assembly: Assembly, reference: Reference) -> tuple[DragComparison, ...]:
@@ -128,8 +134,8 @@ def compare_drag_models(assembly: Assembly, reference: Reference) -> tuple[DragC
 def compare_tower_loads(assembly: Assembly, comparison: Validation) -> tuple[TowerComparison, ...]:
     """Compare two ways to the tower-base loads with a reference.
 
-    The loads of the modal stiffness are C77 q7, and that times the length of the tower ([1], eq.
-    5.7 and 5.8).
+    The loads of the modal stiffness are C77 q7, and that times the length of the tower (source
+    thesis, eq. 5.7 and 5.8).
 
     Returns
     -------
@@ -172,13 +178,6 @@ def compare_tower_loads(assembly: Assembly, comparison: Validation) -> tuple[Tow
     return tuple(out)
 
 
-def choice_tables(
-    drag: Sequence[DragComparison], tower: Sequence[TowerComparison]
-) -> tuple[Table, ...]:
-    """Return the tables of both comparisons, without those that are empty."""
-    return (*([_drag_table(drag)] if drag else []), *([_tower_table(tower)] if tower else []))
-
-
 def _drag_table(rows: Sequence[DragComparison]) -> Table:
     def error(part: str, drag: str) -> Callable[[DragComparison], float]:
         return lambda row: 100 * getattr(row, part)[drag]
@@ -207,3 +206,20 @@ def _tower_table(rows: Sequence[TowerComparison]) -> Table:
     )
     title = "Error of the tower-base loads by frequency band"
     return table_of("tower_loads", title, rows, cells, note)
+
+
+def main(path: str) -> None:
+    study = load(path)
+    assembly = assemble_study(study)
+    drag: Sequence[DragComparison] = ()
+    tower: list[TowerComparison] = []
+    for reference in study.references:
+        comparison = validate(assembly, reference, quadratic_drag=False)
+        tower += compare_tower_loads(assembly, comparison)
+        if comparison.kind == WAVES and not drag:
+            drag = compare_drag_models(assembly, reference)
+    print_document(Document(summary=[_drag_table(drag), _tower_table(tower)]))
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
