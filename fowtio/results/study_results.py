@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, fields, replace
-from functools import cached_property
 from pathlib import Path
 
 import xarray as xr
@@ -22,10 +21,8 @@ from fowtio.progress import entry_point
 from fowtio.report.html import alerts_html
 from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
-from fowtio.results.direct_comparison import DirectComparison, compare_direct
 from fowtio.results.histories import synthesised_series
 from fowtio.results.labelled import Labelled
-from fowtio.results.rotor_comparison import RotorComparison, compare_flexible_rotor
 from fowtio.results.study_model import build
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
@@ -99,17 +96,6 @@ class StudyResults(Results, Labelled):
             loads=wrapped,
             alerts=tuple(by_severity([*alerts, *loads_alerts(assembly.model, wrapped)])),
         )
-
-    @cached_property
-    def flexible_rotor(self) -> RotorComparison | None:
-        """Comparison with a condensed rotor, for linearisation files with blades or drivetrain."""
-        return compare_flexible_rotor(self, self.loads) if self.loads else None
-
-    @cached_property
-    def direct_route(self) -> DirectComparison | None:
-        """Comparison with a linearisation of the whole system, for a study that names one."""
-        files = self.model.source and self.model.source.study.direct
-        return compare_direct(files, self.loads[0]) if files and self.loads else None
 
     def case_results(self) -> tuple[LoadCaseResult, ...]:
         """Return the result of every load case."""

@@ -303,9 +303,6 @@ class Study:
     thrust_table: Path | None = entry(
         "ThrustTable", FILE, "rotor performance table for the thrust in turbulence", None
     )
-    direct: tuple[Path, ...] = entry(
-        "DirectLin", FILES, "linearisation with the states of HydroDyn, for comparison", ()
-    )
     parts: Parts = field(default_factory=Parts)
     geometry: Mapping[str, Any] = field(default_factory=dict)
     hydro_options: dict[str, Any] = field(default_factory=dict)

@@ -18,7 +18,6 @@ from fowtio.formats.openfast.discon import read_discon
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.results.report.figures import drawings
 from fowtio.results.report.run import write_results
-from fowtio.results.rotor_comparison import compare_flexible_rotor
 from model.dynamics.force import ConstantMatrices
 from model.linearisation.turbine import fixed_frame, input_columns, mechanical_dofs, output_index
 
@@ -85,10 +84,6 @@ def test_undeflected_blades_give_the_effect_of_the_pitch_of_trimmed_ones(spar):
     found, expected = (model.turbines[-1].linearised[-1] for model in (undeflected, spar))
     assert found.thrust_pitch == pytest.approx(expected.thrust_pitch, rel=0.08)
     assert found.torque_pitch == pytest.approx(expected.torque_pitch, rel=0.08)
-
-
-def test_a_closed_loop_has_no_comparison_with_a_condensed_rotor(spar):
-    assert compare_flexible_rotor(spar, fowtio.analyse(spar, [steady(18)]).loads) is None
 
 
 def test_gradients_load_the_blades_as_the_shear_input_of_openfast_does(spar):

@@ -7,12 +7,12 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
+from whole_linearisation import direct_transfer, wave_input
 
 from fowtio.analysis.analyse import solve_cases
 from fowtio.fmu.linear_model import linearise
 from fowtio.formats.openfast.linearisation import read_linearisation
 from model.conventions import PLATFORM_DOFS
-from model.linearisation.transfer import direct_transfer, wave_input
 from model.loads.channels import channel_response
 
 pytestmark = pytest.mark.extended

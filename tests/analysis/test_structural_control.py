@@ -16,7 +16,6 @@ import openfast_samples as samples
 import fowtio
 from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.deck import read_deck
-from fowtio.results.study_results import run_study
 from model.conventions import PLATFORM_DOFS, point_motion
 from model.loads.sections import ExtraOutputs
 from model.structure.dampers import damper_contributions
@@ -93,7 +92,3 @@ def test_the_stroke_of_a_tower_damper_loads_only_the_sections_below_it(tmp_path)
     assert moments.position[:, stroke] / (mass * structure.gravity) == pytest.approx(
         [1, 1, 0], rel=2e-3
     )
-
-
-def test_a_damper_is_no_part_of_a_flexible_rotor(deck):
-    assert run_study(deck.path).flexible_rotor is None

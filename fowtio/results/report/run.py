@@ -21,16 +21,14 @@ from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows
 from fowtio.report.drawing import Drawing
 from fowtio.report.folder import write_document
 from fowtio.report.quantities import display_unit, dof_label, dof_list, tension_channels
-from fowtio.report.table import Table, number
+from fowtio.report.table import number
 from fowtio.results import tables
 from fowtio.results.cables import cable_data, cable_table
 from fowtio.results.dataset import attributes, variables
-from fowtio.results.direct_comparison import direct_drawing, direct_table
 from fowtio.results.inputs import input_files, origin, repeat_command
 from fowtio.results.labelled import channel_statistics
 from fowtio.results.report.assembly import mode_data, study_path
 from fowtio.results.report.workbook import workbook_sheets
-from fowtio.results.rotor_comparison import comparison_table, rotor_drawing, whirl_table
 from fowtio.results.study_results import StudyResults, collect_results
 from model.conventions import dof_unit
 from model.loads.channels import ROTOR_CHANNELS
@@ -114,7 +112,6 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             *([tables.summary(loads), tables.main_loads(loads)] if loads else []),
             tables.rotor_operation(loads) if loads else None,
             cable_table(loads),
-            *_rotor_tables(results),
             Bullets("Notes", notes_of(results.alerts)),
         ],
         data=_data(results),
@@ -154,11 +151,6 @@ def _source(study: str, deck: str) -> str:
     return f"Study {study}" + f", OpenFAST deck {deck}" * (deck != "none")
 
 
-def _rotor_tables(results: StudyResults) -> list[Table | None]:
-    rotor = results.flexible_rotor
-    return [comparison_table(rotor), whirl_table(rotor.whirling)] if rotor else []
-
-
 def _second_order_file(results: StudyResults) -> dict[str, Callable[[Path], None]]:
     """Return the writer of the members' QTF in the highest sea; empty without such a QTF."""
     highest = max(results, key=lambda item: item.case.sea.significant_height or 0.0)
@@ -185,15 +177,11 @@ def _lead(results: StudyResults) -> str:
 def _drawings(results: StudyResults) -> Iterator[Drawing]:
     from fowtio.results.report.figures import drawings  # loads matplotlib
 
-    yield from drawings(results, results.loads)
-    if results.flexible_rotor is not None:
-        yield rotor_drawing(results.flexible_rotor)
-    if results.direct_route is not None:
-        yield direct_drawing(results.direct_route)
+    return drawings(results, results.loads)
 
 
 def _sections(results: StudyResults) -> list[Section]:
-    loads, direct = results.loads, results.direct_route
+    loads = results.loads
     first, *others = (tables.contributions(results, p) for p in results.points)
     assumptions = Bullets("Assumptions", tables.assumptions(results))
     periods = [
@@ -222,11 +210,6 @@ def _sections(results: StudyResults) -> list[Section]:
             "Hull and matrices",
             [Figures(group="hull"), "Matrices of the equation of motion in SI units."],
             fold=[t for p in results.points for t in tables.matrices(results, p)],
-        ),
-        Section("Flexible rotor", [*_rotor_tables(results), Figures(group="flexible_rotor")]),
-        Section(
-            "Linearisation of the whole system",
-            [direct_table(direct) if direct else None, Figures(group="direct_route")],
         ),
         Section("Settings", [tables.settings_table(results.settings)]),
         Section("Conventions and units", [Bullets("", _CONVENTIONS)]),
@@ -298,7 +281,7 @@ def _description(assembly: Assembly) -> Rows:
 
 def _data(results: StudyResults) -> dict:
     """Return the load cases without errors as data; the top level repeats the first one."""
-    loads, rotor = results.loads, results.flexible_rotor
+    loads = results.loads
     cases = {item.case.name: load_case_data(item) for item in loads}
     common = {
         "case": study_path(results),
@@ -324,13 +307,7 @@ def _data(results: StudyResults) -> dict:
         "statistics": dict(zip(channels.names, channels.units, strict=True)),
         "resultants": dict(zip(vectors.names, vectors.units, strict=True)),
     }
-    return {
-        **cases[loads[0].case.name],
-        "units": units,
-        "state": loads[0].case.name,
-        **common,
-        **({"flexible_rotor": rotor, "whirling": rotor.whirling} if rotor else {}),
-    }
+    return {**cases[loads[0].case.name], "units": units, "state": loads[0].case.name, **common}
 
 
 def load_case_data(item: LoadCaseResult) -> dict[str, Any]:
