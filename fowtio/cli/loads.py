@@ -175,13 +175,6 @@ def loads(
     return_period: Annotated[
         float, typer.Option("--return-period", help="return period of the ultimate loads [years]")
     ] = 50.0,
-    verify: Annotated[
-        bool,
-        typer.Option(
-            "--verify", help="check the ten most damaging load cases by rainflow counting"
-        ),
-    ] = False,
-    hours: Annotated[int, option("hours per load case, with --verify")] = 5,
     jobs: Annotated[int, typer.Option(min=1, help="number of processes")] = 1,
     dask: Annotated[str | None, option("address of a Dask scheduler (host:port)")] = None,
     figures: FIGURES = True,
@@ -258,7 +251,6 @@ def loads(
             states=states,
             settings=settings,
             return_period=return_period,
-            verify=hours if verify else 0,
             hindcast=hindcast,
             work=work,
         )

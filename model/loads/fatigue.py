@@ -14,7 +14,6 @@ import numpy as np
 import scipy
 from numpy.typing import ArrayLike
 
-from model import fourier
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import moments
 from model.frequencies import integration_weights
@@ -331,35 +330,3 @@ def cross_moments(transfers, spectra, omega) -> np.ndarray:
     powers = (omega / (2 * np.pi)) ** np.array(ORDERS)[:, None]
     powers = np.tile(powers.repeat(2, axis=-1), loads.shape[-2])
     return (numbers[..., None, :, :] * powers[:, None]) @ numbers[..., None, :, :].swapaxes(-1, -2)
-
-
-def gaussian_histories(
-    spectrum: np.ndarray,
-    omega: np.ndarray,
-    duration: float,
-    step: float,
-    rng: np.random.Generator,
-    count: int = 1,
-) -> np.ndarray:
-    """Return random histories of a Gaussian process.
-
-    Each harmonic has the variance of its band, so that narrow peaks of the spectrum lose nothing.
-
-    Parameters
-    ----------
-    spectrum : (n,) array
-        One-sided [unit²/(rad/s)].
-    omega : (n,) array
-        [rad/s]
-    duration, step : float
-        [s]
-
-    Returns
-    -------
-    (count, t) array
-    """
-    n = round(duration / step)
-    spectrum, omega = np.asarray(spectrum, dtype=float), np.asarray(omega, dtype=float)
-    size = fourier.spectral_amplitudes(fourier.harmonics(n, step), omega, spectrum)
-    real, imaginary = size / np.sqrt(2) * rng.standard_normal((2, count, len(size)))
-    return fourier.series(real + 1j * imaginary, n, axis=-1)

@@ -13,11 +13,9 @@ from model.frequencies import integration_weights
 from model.loads.channels import (
     LinearOutputs,
     about_mean,
-    channel_response,
     channel_transfer,
     incoherent_spectra,
     incoherent_tensions,
-    response_spectra,
 )
 from model.loads.fatigue import (
     ORDERS,
@@ -117,14 +115,6 @@ def combined(
         line_end=np.array([-1]),
         curvature=np.einsum("kc,...cij->...kij", row, selected.curvature),
     )
-
-
-def combined_spectra(
-    outputs: LinearOutputs, response: Response, names: Sequence[str], row: np.ndarray
-) -> np.ndarray:
-    """Return the one-sided spectra (..., n) of a linear combination `row` (c,) of channels."""
-    one = combined(outputs, names, row)
-    return response_spectra(channel_response(one, response), response)[..., 0]
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

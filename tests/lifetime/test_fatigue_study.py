@@ -25,11 +25,12 @@ from fowtio.study.site import load_site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import SeaState, breaking_height, moments
 from model.loads.fatigue import TubeSection, moments_around, stress_rows
-from model.loads.lifetime import combined_spectra, lifetime_damage
+from model.loads.lifetime import lifetime_damage
 from model.loads.resultants import BASE_MOMENT, directional_factors
 from model.loads.sn_curves import sn_curve
 from model.metocean.bins import binned_states
 from model.metocean.joint_distribution import sample
+from validation.scripts.dirlik import spectral_errors, stress_spectrum
 
 pytestmark = pytest.mark.extended
 
@@ -68,7 +69,7 @@ def study(case):
         for crest, time in zip(site_isolines(SITE, years, speeds), shares, strict=True):
             state = entry(crest.hub_wind_speed, crest.max_hs, crest.tp_at_max_hs, hours=time)
             table.append(replace(state, design_case=design_case))
-    return fatigue_study(case, SITE, states=table, settings=FatigueSettings(points=12), verify=2)
+    return fatigue_study(case, SITE, states=table, settings=FatigueSettings(points=12))
 
 
 def test_the_stress_spectrum_of_a_point_has_the_moments_of_the_damage(three):
@@ -76,8 +77,7 @@ def test_the_stress_spectrum_of_a_point_has_the_moments_of_the_damage(three):
     rows = stress_rows(TubeSection(diameter=6.5, thickness=0.027), np.radians([0.0, 30.0, 75.0]))
     around = moments_around(rows, three.tower)
     for k, item in enumerate(fowtio.analyse(three.model, STATES)):
-        pair = ("TwrBsMxt", "TwrBsMyt")
-        spectra = [combined_spectra(item.point.outputs, item.response, pair, row) for row in rows]
+        spectra = [stress_spectrum(item, row) for row in rows]
         m0 = moments(np.array(spectra), item.omega, 0)
         assert around[k, :, 0] == pytest.approx(m0, rel=1e-6)  # single precision in the residual
 
@@ -131,8 +131,9 @@ def test_damage_adds_up_over_states_and_grows_with_the_life(study):
 
 def test_dirlik_holds_against_rainflow_on_the_turbine_itself(study):
     # the project's own limit; ten hours of two states scatter by 2 % at m = 5
-    assert np.abs(study.check.error).max() < 0.10
-    assert study.check.slopes == (3.0, 4.0, 5.0)
+    errors = spectral_errors(study, hours=2)
+    assert np.abs(errors.to_numpy()).max() < 0.10
+    assert tuple(errors.columns) == (3.0, 4.0, 5.0)
 
 
 def test_ultimate_loads_are_in_their_order(study):

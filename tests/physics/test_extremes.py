@@ -18,7 +18,8 @@ from model.loads.extremes import (
     short_term_fractile,
     upcrossing_rate,
 )
-from model.loads.fatigue import gaussian_histories, stress_moments
+from model.loads.fatigue import stress_moments
+from validation.tools.gaussian import gaussian_histories
 
 
 def test_the_objective_of_the_thesis():

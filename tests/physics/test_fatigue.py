@@ -17,7 +17,6 @@ from model.loads.fatigue import (
     cross_moments,
     damage_equivalent_load,
     damage_rate,
-    gaussian_histories,
     moments_around,
     range_distribution,
     range_moment,
@@ -33,6 +32,7 @@ from model.loads.sn_curves import (
     thickness_factor,
     weld_concentration,
 )
+from validation.tools.gaussian import gaussian_histories
 
 OMEGA = np.linspace(0.002, 6.0, 6000)
 

@@ -6,10 +6,11 @@ from scipy.special import gamma, hyp1f1
 
 from model.frequencies import integration_weights
 from model.loads.extremes import expected_deviations, upcrossing_rate
-from model.loads.fatigue import gaussian_histories, stress_moments
+from model.loads.fatigue import stress_moments
 from model.loads.periodic import Harmonics, added_extremes
 from model.loads.synthesis import counted_del
 from model.rotor.cycles import record_damage
+from validation.tools.gaussian import gaussian_histories
 
 OMEGA = np.geomspace(0.005, 20.0, 400)
 SPEED = 0.4 * np.pi  # 12 rpm, whole revolutions in ten minutes

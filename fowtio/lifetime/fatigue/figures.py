@@ -12,9 +12,8 @@ from matplotlib.cm import ScalarMappable
 from matplotlib.colors import LogNorm, Normalize
 
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
-from fowtio.lifetime.fatigue.tables import MEGA, speed_table
+from fowtio.lifetime.fatigue.tables import speed_table
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.hindcast.report import hindcast_drawings
 from fowtio.lifetime.load_cases import dominant_sea, total_height
@@ -65,8 +64,6 @@ def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
     if study.ultimate is not None:
         yield _ultimate(study.ultimate)
     yield _load_cases(study.loads)
-    if study.check is not None:
-        yield _rainflow(study.check, study.settings.method.replace("_", " "))
 
 
 def _damage_along(lines: Sequence[LineFatigue]) -> Drawing:
@@ -285,33 +282,4 @@ def _ultimate(loads: UltimateLoads) -> Drawing:
     )
     return Drawing(
         name="ultimate", group="ultimate", title="Ultimate loads", caption=caption, figure=figure
-    )
-
-
-def _rainflow(check: RainflowCheck, method: str) -> Drawing:
-    """DELs of the spectral method over those of rainflow counting."""
-    counted, spectral = check.counted * MEGA, check.spectral * MEGA
-    ends = np.array([0.0, 1.08 * max(counted.max(), spectral.max())])
-    curves = [
-        Curve(x=ends, y=1.1 * ends, low=0.9 * ends, label="± 10 %", colour=GREY, opacity=0.2),
-        Curve(x=ends, y=ends, colour=INK, width=1.0),
-    ]
-    for slope, x, y, colour in zip(check.slopes, counted.T, spectral.T, cycle(COLOURS)):
-        curves.append(
-            Curve(x=x, y=y, label=f"m = {slope:g}", colour=colour, marker="circle", width=5)
-        )
-    axis = linear_axis(ends, margin=0.0)
-    panel = single_panel("Spectral [MPa]", curves, "Rainflow [MPa]", axis, width=_WIDTH, height=330)
-    figure = Chart(panels=[panel])
-    caption = (
-        f"Damage-equivalent stress ranges at 1 Hz at the worst point: {method} against rainflow "
-        "counting of "
-        f"{check.hours} synthesised hours per load case."
-    )
-    return Drawing(
-        name="rainflow",
-        group="check",
-        title="Check by rainflow counting",
-        caption=caption,
-        figure=figure,
     )

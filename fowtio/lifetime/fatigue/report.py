@@ -12,7 +12,6 @@ from fowtio.analysis.assembly import Assembly
 from fowtio.lifetime.fatigue import tables
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck
@@ -131,7 +130,6 @@ def _sections(sheets: dict[str, Table], notes: Sequence[str]) -> list[Section]:
         Section("Moorings with one line broken", shown("Broken line")),
         Section("Anchor loads", shown("Anchors")),
         Section("Fibre ropes", shown("Ropes")),
-        Section("Check by rainflow counting", shown("Rainflow", "rainflow")),
         Section("Ultimate loads", shown("Ultimate loads", "ultimate")),
         Section("Load cases", shown("Load cases", "states")),
     ]
@@ -146,8 +144,6 @@ def _data(study: FatigueStudy) -> dict:
     if (found := study.interpolation) is not None:
         counts = {"rows": found.rows, "solved": found.solved}
         optional["interpolation"] = counts | {"error_bounds": dict(found.errors)}
-    if study.check is not None:
-        optional["rainflow"] = _counted(study.check)
     if study.ultimate is not None:
         optional["return_period"] = study.ultimate.return_period
         optional["ultimate"] = _ultimate(study.ultimate)
@@ -216,16 +212,6 @@ def _verdict(check: LifeCheck) -> dict:
         "reason": check.reason,
         "fatigue_life_years": check.life / check.factor,
         "design_factor": check.factor,
-    }
-
-
-def _counted(check: RainflowCheck) -> dict:
-    return {
-        "slopes": check.slopes,
-        "hours": check.hours,
-        "spectral": check.spectral,
-        "counted": check.counted,
-        "largest_error": np.abs(check.error).max(),
     }
 
 
@@ -317,8 +303,6 @@ def _tables(study: FatigueStudy) -> dict[str, Table]:
         sheets["Mooring factors"] = moorings.factor_table(study.settings)
     if study.ultimate is not None:
         sheets["Ultimate loads"] = tables.ultimate_table(study.ultimate)
-    if study.check is not None:
-        sheets["Rainflow"] = tables.rainflow_table(study.check)
     sheets["Load cases"] = tables.case_table(study)
     if study.loads.failed:
         sheets["Failed load cases"] = tables.failure_table(study.loads)

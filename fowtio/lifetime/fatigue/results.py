@@ -11,7 +11,6 @@ from fowtio.alerts import ERROR, Alert, has_errors
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import basis_alerts, listed_cases, no_verdict, total_hours
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.hindcast.results import HindcastLoads
 from fowtio.lifetime.interpolation.results import Interpolation
@@ -165,7 +164,6 @@ class LifetimeLoads:
     lines: tuple[LineFatigue, ...]
     moorings: MooringChecks | None
     ultimate: UltimateLoads | None
-    check: RainflowCheck | None = None
     hindcast: HindcastLoads | None = None
     interpolation: Interpolation | None = None
     site_alerts: tuple[Alert, ...] = ()

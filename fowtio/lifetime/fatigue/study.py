@@ -18,7 +18,6 @@ from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.fatigue.basis import basis_alerts, extremes_doubt
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
-from fowtio.lifetime.fatigue.rainflow import rainflow_check
 from fowtio.lifetime.fatigue.results import FatigueSettings, LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.tables import design_table, tower_table
 from fowtio.lifetime.fatigue.ultimate import ultimate_loads
@@ -89,8 +88,6 @@ def fatigue_study(
     settings: FatigueSettings | None = None,
     states: Sequence[LoadCase] | Hindcast | None = None,
     return_period: float = 50.0,
-    verify: int = 0,
-    seed: int = 1,
     hindcast: HindcastSettings | None = None,
     work: Work | None = None,
 ) -> FatigueStudy:
@@ -111,11 +108,6 @@ def fatigue_study(
         `loads.failed` and gives an error alert, and no verdict is then a pass.
     return_period : float
         Of extremes [years].
-    verify : int
-        Hours to synthesise for rainflow counting of the ten load cases with most damage; 0 for
-        none.
-    seed : int
-        Of these histories.
     hindcast : HindcastSettings, optional
         The tolerance of the interpolation of a record or a long table, and the limits of motions
         in a record.
@@ -178,18 +170,6 @@ def fatigue_study(
     ultimate = None
     if site is not None and life.cases and severe.cases:
         ultimate = ultimate_loads(life, severe, return_period)
-    check = None
-    if verify and tower.total.any():
-        worst = int(np.argmax(tower.total))
-        check = rainflow_check(
-            loads,
-            tower,
-            worst,
-            stress_rows(section, angles)[worst],
-            hours=verify,
-            seed=seed,
-            scaled=settings.method == RAINFLOW,
-        )
     return FatigueStudy(
         site=site,
         settings=settings,
@@ -206,7 +186,6 @@ def fatigue_study(
         lines=tuple(_line_fatigue(loads, strengths, settings)),
         moorings=_mooring_checks(loads, strengths, settings, ropes),
         ultimate=ultimate,
-        check=check,
         hindcast=over_record,
         interpolation=interpolation,
         site_alerts=(*on_site, *found),

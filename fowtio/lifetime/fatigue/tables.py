@@ -10,7 +10,6 @@ from fowtio.alerts import VERDICTS, Alert
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, fatigue_result
@@ -320,26 +319,3 @@ def ultimate_table(loads: UltimateLoads) -> Table:
     )
     title = "Ultimate loads by several definitions"
     return table_of("ultimate", title, range(len(loads.channels)), cells, note)
-
-
-def rainflow_table(check: RainflowCheck) -> Table:
-    """Return the DELs of the spectral method and of rainflow counting."""
-    ranges = np.stack([check.spectral * MEGA, check.counted * MEGA, 100 * check.error], axis=-1)
-    rows = tuple(
-        (conditions_label(case), *ranges[k].ravel().tolist()) for k, case in enumerate(check.cases)
-    )
-    by_slope = (
-        f"Spectral, m = {slope:g} [MPa:.2f] | Rainflow [MPa:.2f] | error [%:.1f]"
-        for slope in check.slopes
-    )
-    note = (
-        "Stress DELs at 1 Hz at the worst point, of the load cases that do most damage; "
-        f"{check.hours} synthesised hours each."
-    )
-    return Table(
-        name="rainflow",
-        title="Spectral method against rainflow counting",
-        columns=columns("Load case", *by_slope),
-        rows=rows,
-        note=note,
-    )
