@@ -16,12 +16,14 @@ from typing import Any, TypeVar
 from fowtio.errors import CaseError, FormatError, FowtioError, Problem
 from fowtio.formats.openfast.input import is_comment, is_rule, named_value, tokens, unquote
 from fowtio.formats.text import is_number, read_lines
+from fowtio.progress import log
 from fowtio.resources import case_folder
 from fowtio.study.kinds import Kind, nearest, number
 
 T = TypeVar("T")
 REQUIRED = object()
 _DASHES = (["-"], ["–"])  # between a name and its description
+_RETIRED = ("directlin",)  # names that files of earlier versions may have
 _END = re.compile(r"\s*END\W*(of\b.*)?$", re.IGNORECASE)
 _HEADING = re.compile(r"(.*?)\s*(?:[\[(]([^\])]*)[\])])?\s*$")  # name and unit of a column
 
@@ -360,6 +362,8 @@ def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tupl
             if known != written:
                 words = f"{item.name} is given twice, here and in line {first}"
                 contents.problem(item.key, words, line)
+        elif named and named[1].lower() in _RETIRED:
+            log.warning(f"{contents.path}, line {line}: {named[1]} is no longer used; delete it.")
         elif named and not ended:
             _unknown(form, contents, named[1], line)
         line = rows[-1][0] + 1 if rows else line + 1

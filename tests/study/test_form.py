@@ -7,6 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+import fowtio
 from fowtio.errors import CaseError, FormatError
 from fowtio.study.form import Form, Table, Value, check_mapping, read_form
 from fowtio.study.kinds import FILE, FILES, FLAG, TEXT, WORDS, choice, number, numbers
@@ -225,3 +226,10 @@ def test_reference_page_names_everything():
     assert "| Length | number above 0 (m) | required | length over all |" in page
     assert "| Share | number from 0 to 100 (%) | required | share |" in page
     assert "`NCrew`" in page
+
+
+def test_a_study_with_an_entry_of_an_earlier_version_is_still_read(trial, caplog):
+    study = trial()
+    study.write_text(study.read_text().replace("END of study", '"DEFAULT" DirectLin\nEND'))
+    assert [case.name for case in fowtio.load(study).states] == ["sea"]
+    assert "DirectLin is no longer used" in caplog.text
