@@ -15,7 +15,8 @@ import numpy as np
 from fowtio.analysis.batches import Batch
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.study.load_cases import LoadCase, Parked
+from fowtio.study.load_cases import LoadCase
+from model.aero.parked import Parked
 from model.aeroelastic.stability import blade_damping
 from model.loads.statistics import Statistics, statistics
 
