@@ -58,7 +58,7 @@ from model.structure.tower import TOWER_MODES
 def build(study: Study) -> Model:
     """Read all files that a study names; see `fowtio.build` for the errors."""
     study.require_one_floater()
-    with recording() as record:
+    with recording() as record:  # notes which inputs the readers take, for the account
         model = _read(study)
     assert model.source is not None
     model = replace(model, source=replace(model.source, inputs=_inputs(model.source, record)))
@@ -83,7 +83,7 @@ def with_coefficients(model: Model, study: Study) -> Model:
         surface = _surface_drag(model, study, source.deck, members)
         model = replace(model, drag=drag_members(members, model.density), surface_drag=surface)
     values = ", ".join(f"{c.name} = {c.value:.4g}" for c in rows if c.value is not None)
-    notes = (*source.notes, *[f"table NCoef sets {values}"] * bool(values))
+    notes = (*source.notes, f"table NCoef sets {values}") if values else source.notes
     source = replace(source, study=study, members=members, original=model, notes=notes)
     return replace(model, source=source)
 
@@ -111,18 +111,21 @@ def _of_linearised_decks(source: Source, record: Recording) -> dict[Entry, None]
     """Return the omissions of the LinDecks in the parts that are subtracted from their files."""
     paths = (entry.deck or deck_beside(entry.files[0]) for entry in source.study.linearisations)
     read = dict.fromkeys(path for path in paths if path and path in record.taken)
-    found = (entry for path in read for entry in omissions(account("main", path, record)))
-    return dict.fromkeys(e for e in found if e.part in ("always", "platform") and not e.minor)
+    omitted = (entry for path in read for entry in omissions(account("main", path, record)))
+    return dict.fromkeys(e for e in omitted if e.part in ("always", "platform") and not e.minor)
 
 
 def _read(study: Study) -> Model:
+    """Return the model; each part comes from the study if it is named there, else from the deck."""
     log.info("reading the deck" if study.deck else "reading the files")
     files = [LinFiles(entry) for entry in study.linearisations]
     if study.deck is None and (missing := list(missing_inputs(study, files))):
         text = "without a Deck, the study must give the following (see fowtio init --files)"
         raise CaseError([Problem(text, study.path), *missing])
     as_read = read_deck(study.deck) if study.deck else None
+    # The study may change the water. Linearisations still belong to the deck as it was read.
     deck = replace(as_read, **study_water(study)) if as_read else None
+
     hydro = study_hydro(study, deck)
     mooring = study_mooring(study, deck, hydro)
     turbine = study_turbine(study, deck, files, hydro)
@@ -133,31 +136,43 @@ def _read(study: Study) -> Model:
         model = _floater(study, turbine, values | {"hydro": hydro, "mooring": mooring})
     except CheckError as error:
         raise CheckError(error.alerts, study.deck or study.path) from None
+
     mooring, mooring_notes = with_line_dynamics(mooring, study.options.line_dynamics)
     model = replace(model, mooring=mooring)
     model, turbine_notes = with_turbine(model, study, as_read, turbine, files)
     model, qtf_notes = _with_second_order(model, study, deck)
-    cases, notes = study.states, list[str | Alert]()
-    if not cases and deck is None:
+    cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
+    notes = (*case_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
+    source = Source(
+        study=study, deck=as_read, members=members, original=model, load_cases=cases, notes=notes
+    )
+    return replace(model, source=source)
+
+
+def _load_cases(
+    study: Study, deck: Deck | None, model: Model, *, waves: bool
+) -> tuple[tuple[LoadCase, ...], list[str | Alert]]:
+    """Return the load cases of the study, else that of the deck, else still water; with notes."""
+    notes: list[str | Alert] = []
+    if study.states:
+        cases = study.states
+    elif deck is not None:
+        case, alerts = deck_load_case(deck, model.can_operate, waves=waves)
+        cases = (case,)
+        notes += alerts
+    else:
         still = SeaState(kind="still")
         cases = (LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=still),)
         notes.append("the study has no load cases (NStates): the water is still")
-    elif not cases and deck is not None:
-        case, alerts = deck_load_case(deck, model.can_operate, waves=hydro.excitation is not None)
-        cases, notes = (case,), [*alerts]
-    if hydro.excitation is None:
+    if not waves:
         notes.append("no exciting forces (is the .3 file missing?): the water is still")
-    every = (*notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
-    source = Source(
-        study=study, deck=as_read, members=members, original=model, load_cases=cases, notes=every
-    )
-    return replace(model, source=source)
+    return cases, notes
 
 
 def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Model:
     """Return a model of the structure and other `values`, over which the study has priority."""
     structure = turbine.structure
-    own = given(
+    of_study = given(
         additional=study_additional(study, values.get("additional")),
         quadratic_damping=study.parts.quadratic_damping,
         quadratic_motion=None if study.parts.quadratic_damping is None else np.eye(6),
@@ -175,13 +190,13 @@ def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Mod
         drivetrain=structure.drivetrain,
         equivalent_structure=turbine.elastodyn is None,
         options=ModelOptions(**_values(ModelOptions, study.options)),
-        **values | own,
+        **values | of_study,
     )
 
 
 def _common_dofs(files: Sequence[LinFiles], turbine: KnownTurbine) -> tuple[str, ...]:
     """Return the platform motions, and the tower modes that all linearisations have."""
-    modes = [each.inputs.modes for each in files]
+    modes = [of_wind_speed.inputs.modes for of_wind_speed in files]
     if not files and turbine.elastodyn is not None:
         modes = [turbine.elastodyn.dofs]
     return (*PLATFORM_DOFS, *(m for m in TOWER_MODES if all(m in known for known in modes)))
@@ -222,9 +237,9 @@ def with_line_dynamics(
     mooring: MooringSystem | None, choice: str
 ) -> tuple[MooringSystem | None, list[str | Alert]]:
     """Make the mooring dynamic or quasi-static as `LineDynamics` selects, with a note."""
-    source = "the deck"
     if mooring is None:
         return None, []
+    source = "the deck"
     dynamics = None if choice == "quasi_static" else mooring.dynamics
     if choice == "dynamic" and dynamics is None:
         dynamics = usual_dynamics(mooring.mass_per_length, mooring.diameter)
@@ -265,12 +280,13 @@ def _with_second_order(
     model: Model, study: Study, deck: Deck | None
 ) -> tuple[Model, list[str | Alert]]:
     """Add the second-order wave forces, with notes. Published decks often omit their files."""
-    wanted, members = study.options.wave_drift, None
+    wanted = study.options.wave_drift
     if wanted == "none":
         return model, ["second-order wave forces are omitted (WaveDrift none)"]
     use = "full" if wanted == "members" else wanted
     notes: list[str | Alert] = []
-    drift, sum_forces, missing, no_sums = None, None, "", ""
+    drift = sum_forces = members = None
+    missing = no_sums = ""  # the names of files that the deck asks for, but lacks
     if path := study.drift_file:
         drift, sum_forces = file_forces(path, model.hydro, use, study.hydro_options, deck)
     elif deck:

@@ -41,10 +41,10 @@ def resonances(point: OperatingPoint) -> dict[str, float]:
     """Return the natural frequencies and rotor harmonics [rad/s] that a grid should include."""
     limit = _HIGHEST_MODE * point.system.hydro.frequency_scale
     modes = zip(point.modes.names, point.modes.frequency, strict=True)
-    found = {name: float(omega) for name, omega in modes if omega < limit}
+    by_name = {name: float(omega) for name, omega in modes if omega < limit}
     if isinstance(point.rotor, RotorSensitivity):
-        found |= {f"{n}P": omega for n, omega in enumerate(point.rotor.harmonics, 1) if omega > 0}
-    return found
+        by_name |= {f"{n}P": omega for n, omega in enumerate(point.rotor.harmonics, 1) if omega > 0}
+    return by_name
 
 
 def default_range(point: OperatingPoint) -> tuple[float, float]:

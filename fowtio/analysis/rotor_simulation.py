@@ -74,14 +74,15 @@ class RotorSimulator:
         tip_speed = rotor.controller.torque.rated_speed * rotor.performance.radius
         width = min(_OF_TIP_SPEED * tip_speed, _OF_TURBULENCE * self.controlled.wind_std)
         height, velocity, frequency = self._hub_velocity(seas)
-        level, period = int(velocity / width), 2 * np.pi / hydro.frequency_scale
+        level = int(velocity / width)
+        period = 2 * np.pi / hydro.frequency_scale
         candidates = [
             SeaState(
                 significant_height=1.0, peak_period=period * x, gamma=2.0, heading=self._heading
             )
             for x in _PERIODS
         ]
-        if level > 1:
+        if level > 1:  # in large motions, their frequency matters to the controller too
             candidates.sort(key=lambda sea: abs(self._hub_velocity([sea])[2] - frequency))
         middle = width * np.sqrt(level**2 + level + 1 / 3)  # root mean square over the level
         for sea in candidates:
@@ -138,12 +139,13 @@ class RotorSimulator:
         log.info(f"simulating the rotor at {self.point.label}")
 
         def estimates() -> RotorSimulation:  # without what belongs to the operating point
-            found, none = self._simulate(seas), cast(Any, None)
-            return replace(found, wind=none, response=replace(found.response, nacelle=none))
+            whole = self._simulate(seas)
+            none = cast(Any, None)
+            return replace(whole, wind=none, response=replace(whole.response, nacelle=none))
 
-        found = stored("simulation", self._key(seas), estimates)
-        response = replace(found.response, nacelle=self._at_rest.nacelle)
-        return replace(found, wind=self.point.rotor_in_wind, response=response)
+        simulation = stored("simulation", self._key(seas), estimates)
+        response = replace(simulation.response, nacelle=self._at_rest.nacelle)
+        return replace(simulation, wind=self.point.rotor_in_wind, response=response)
 
     def _simulate(self, seas: Sequence[SeaState]) -> RotorSimulation:
         point, controlled, settings = self.point, self.controlled, self.settings

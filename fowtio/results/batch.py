@@ -46,7 +46,8 @@ def run_studies(
     FowtioError
         A study file has errors, or no study can be analysed.
     """
-    studies, documents, errors, single = {}, {}, [], len(paths) == 1
+    single = len(paths) == 1
+    studies, documents, errors = {}, {}, []
     for label, path in zip(unique_labels(paths), paths, strict=True):
         try:
             studies[label] = load(path)
@@ -74,10 +75,13 @@ def _subfolder(out: Path | None, label: str) -> Path:
 def _run(study: Study, folder: Path, figures: bool, images: bool, sheets: bool) -> Document:
     if study.farm is not None:
         farm = run_farm(build_farm(study))
-        document, solved, attachments = farm_document(farm, "report"), bool(farm.loads), {}
+        document = farm_document(farm, "report")
+        solved = bool(farm.loads)
+        attachments = {}
     else:
         results = run_study(study.with_needed_linearisations())
-        document, solved = run_document(results, sheets=sheets), bool(results.loads)
+        document = run_document(results, sheets=sheets)
+        solved = bool(results.loads)
         attachments = dict(document.attachments)
         if figures and document.passed:
             attachments[EXPLORER] = partial(write_beside_report, results)

@@ -229,6 +229,7 @@ def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None
     """
     assembly = as_assembly(build(case, states=states))
     alerts = assembly_alerts(assembly)
+    # An error can be known before a load case is solved, or only from its response.
     plausible = [c for c in assembly.cases if not has_errors(alerts, c.name)]
     results = StudyResults.of(assembly, solve_cases(assembly, plausible), alerts)
     valid = (item for item in results.loads if not has_errors(results.alerts, item.case.name))

@@ -42,9 +42,13 @@ class Equations:
         omega: np.ndarray,
         spectra: np.ndarray,
     ):
-        self.dofs, self.retained, self.constant, self.position = dofs, retained, constant, position
+        self.dofs = dofs
+        self.retained = retained
+        self.constant = constant
+        self.position = position
         self.order = (*retained, *(dof for dof in dofs if dof not in retained))
-        self.omega, self.weights = omega, integration_weights(omega)
+        self.omega = omega
+        self.weights = integration_weights(omega)
         self.amplitude = np.sqrt(spectra * self.weights)
         self.condensed, self.recovery = self._condense()
         self.incoherent = LinearTerms(residual_psd=constant.residual_psd).reindexed(dofs, retained)
@@ -53,7 +57,8 @@ class Equations:
     def _condense(self) -> tuple[np.ndarray, np.ndarray]:
         """Return the Schur complement (p, p + r, ...) and the matrix that recovers the others."""
         terms = self.constant.reindexed(self.dofs, self.order)
-        p, q, (_, r, n) = len(self.retained), len(self.dofs), self.amplitude.shape
+        p, q = len(self.retained), len(self.dofs)
+        _, r, n = self.amplitude.shape
         varying = (
             terms.mass,
             terms.damping,
@@ -61,11 +66,11 @@ class Equations:
             terms.dynamic_stiffness,
             terms.excitation,
         )
-        whole = np.zeros(
-            (q, q + r, max(len(a) for a in varying if a is not None), n), dtype=complex
-        )
+        # Terms that all load cases share are eliminated only once.
+        batch_size = max(len(term) for term in varying if term is not None)
+        whole = np.zeros((q, q + r, batch_size, n), dtype=complex)
         self._add(whole, terms)
-        driving = np.r_[:p, q : q + r]
+        driving = np.r_[:p, q : q + r]  # the columns of the retained DOFs and of the inputs
         if p == q:
             return whole, whole[:0]
         recovery = solve_elementwise(whole[p:].take(np.r_[p:q, driving], axis=1))
@@ -132,10 +137,12 @@ class Equations:
 
     def solve(self, terms: LinearTerms) -> Motion:
         """Return the motion of the retained DOFs with terms in addition to the held ones."""
-        p, system, causes = len(self.retained), self.system, self.causes
+        p = len(self.retained)
+        system, causes = self.system, self.causes
         mean = reindex(self.mean_position(terms), self.dofs, self.retained)
-        if terms.residual_psd is not None:
-            (system, causes), terms = self._assemble(self.held + terms), LinearTerms()
+        if terms.residual_psd is not None:  # the incoherent forces must be factorised again
+            system, causes = self._assemble(self.held + terms)
+            terms = LinearTerms()
 
         def with_unit_forces() -> np.ndarray:
             matrix = self._add(system.copy(), terms)[:, :p]
@@ -162,7 +169,9 @@ class Equations:
 
     def mean_position(self, terms: LinearTerms) -> np.ndarray:
         """Return the positions (b, q) at which the mean forces of the linearisations balance."""
-        q, total, position = len(self.dofs), self.static_terms(terms), self.position
+        q = len(self.dofs)
+        total = self.static_terms(terms)
+        position = self.position
         if total.mean_force is not None:
             stiffness = np.zeros((1, q, q)) if total.stiffness is None else total.stiffness
             position = position + static_displacement(stiffness, total.mean_force, self.dofs)
@@ -171,7 +180,8 @@ class Equations:
     def expand(self, motion: Motion) -> tuple[np.ndarray, np.ndarray]:
         """Return the motion of all DOFs per input (b, q, r, n) and per incoherent force."""
         p, r = len(self.retained), self.amplitude.shape[1]
-        retained, (b, _, k, n) = motion.transfer.transpose(1, 2, 0, 3), motion.transfer.shape
+        b, _, k, n = motion.transfer.shape
+        retained = motion.transfer.transpose(1, 2, 0, 3)
         driven = multiply_elementwise(self.recovery[:, :p], retained)
         transfer, incoherent = (np.empty((b, len(self.dofs), c, n), complex) for c in (r, k - r))
         by_dof = transfer.transpose(1, 2, 0, 3), incoherent.transpose(1, 2, 0, 3)

@@ -69,6 +69,7 @@ def equilibrium(
     try:
         position, stiffness = _newton(forces, dofs, start, load)
         far = np.abs((position - start) * per_step)[:, soft].max(axis=1, initial=0.0) > 1
+        # A distant equilibrium may be unstable, such as one with the floater turned about.
         if all(_lowest(_condensed(k, soft, per_step)[0])[0] > 0 for k in stiffness[far]):
             return position
         failure = NoEquilibrium("no stable mean offset found")
@@ -103,17 +104,19 @@ def drift(
     ----------
     Kelley and Keyes, SIAM Journal on Numerical Analysis 35 (1998), doi:10.1137/S0036142996304796.
     """
-    per_step, position = _per_step(forces, dofs), np.array(start)
+    position = np.array(start)
+    per_step = _per_step(forces, dofs)
     soft = _horizontal(dofs, per_step)
     radius, last = np.ones(len(position)), np.zeros_like(position)
     for _ in range(MAX_DRIFT_STEPS):
         loads, stiffness = static_terms(forces, dofs, position)
         residual = loads.sum(axis=0) + load
-        each = zip(stiffness, residual, radius, strict=True)
-        step = np.array([_drift_step(*case, soft, per_step) for case in each])
+        cases = zip(stiffness, residual, radius, strict=True)
+        step = np.array([_drift_step(*case, soft, per_step) for case in cases])
         scaled = step * per_step
         if np.abs(scaled).max() < _DRIFT_TOLERANCE:
             return position
+        # The step grows while its direction persists, and shrinks when it overshoots.
         onwards = (scaled * last)[:, soft].sum(axis=1) >= 0
         radius = np.minimum(radius * np.where(onwards, 1.3, 0.4), MAX_DRIFT_RADIUS)
         excess = np.abs(scaled[:, ~soft]).max(axis=1, initial=1.0, keepdims=True)
@@ -166,7 +169,8 @@ def _drift_step(
     """Return a step (q,) whose soft part is about `radius` steps long at most."""
     matrix, compliance = _condensed(stiffness, soft, per_step)
     net = force[soft] - stiffness[np.ix_(soft, ~soft)] @ compliance @ force[~soft]
-    net, (lowest, direction) = net / per_step[soft], _lowest(matrix)
+    net = net / per_step[soft]
+    lowest, direction = _lowest(matrix)
     damping = np.linalg.norm(net) / radius + max(-lowest, 0.0)
     move = np.linalg.lstsq(matrix + damping * np.eye(len(net)), net, rcond=None)[0]
     if lowest < -1e-9 * np.abs(matrix).max():  # symmetry can balance an unstable position
@@ -181,19 +185,23 @@ def _newton(
     forces: Sequence[Force], dofs: Dofs, position: np.ndarray, load: np.ndarray | float
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the equilibria (b, q) with their stiffness (b, q, q); raise NoEquilibrium."""
-    per_step, scale = _per_step(forces, dofs), np.zeros(len(position))
+    per_step = _per_step(forces, dofs)
+    scale = np.zeros(len(position))
     for _ in range(MAX_STEPS):
         loads, stiffness = static_terms(forces, dofs, position)
-        residual, diagonal = loads.sum(axis=0) + load, np.abs(np.einsum("bii->bi", stiffness))
+        residual = loads.sum(axis=0) + load
+        # Forces and moments are compared by their work, which has one unit for all DOFs.
+        diagonal = np.abs(np.einsum("bii->bi", stiffness))
         diagonal[diagonal == 0] = np.inf
-        scale = np.maximum(
-            scale, ((np.abs(loads).sum(axis=0) + np.abs(load)) ** 2 / diagonal).sum(axis=1)
-        )
+        gross_load = np.abs(loads).sum(axis=0) + np.abs(load)
+        scale = np.maximum(scale, (gross_load**2 / diagonal).sum(axis=1))
         step = static_displacement(stiffness, residual, dofs)
         work = np.abs(step * residual)
         if np.all(work.sum(axis=1) <= ENERGY_RTOL * scale):
             return position + step, stiffness
-        position = position + step / np.abs(step * per_step).max(axis=1, initial=1.0, keepdims=True)
+        # A catenary is far from linear, so no step exceeds the `max_step` of a force.
+        excess = np.abs(step * per_step).max(axis=1, initial=1.0, keepdims=True)
+        position = position + step / excess
     case, dof = np.unravel_index(np.argmax(work), work.shape)
     acting = zip(forces, loads[:, case, dof], strict=True)
     raise NoEquilibrium(

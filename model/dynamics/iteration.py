@@ -48,11 +48,14 @@ class Iterate:
         retained: Dofs,
         sizes: dict[str, int],
     ):
-        self.force, self.linearised, self.retained = force, linearised, retained
+        self.force = force
+        self.linearised = linearised
+        self.retained = retained
         self.sizes = sizes | {"d": len(force.dofs)}
         self.residual = np.full(sizes["b"], np.inf)
         self.iterations = np.zeros(sizes["b"], dtype=int)
-        self.position, self.coefficients = position, linearised.initial()
+        self.position = position
+        self.coefficients = linearised.initial()
         self._evaluate()
 
     def _evaluate(self) -> None:
@@ -68,6 +71,7 @@ class Iterate:
 
     def pending(self, tolerance: float, limit: int) -> np.ndarray:
         """Return the load cases (b,) that have not converged and may be updated again."""
+        # Written as a negation, so that a residual of NaN counts as not converged.
         return ~(self.residual <= tolerance) & (self.iterations < limit)
 
     def accept(self, coefficients: Any, cases: np.ndarray) -> None:
@@ -102,13 +106,15 @@ def converge(
     """
     first = [item for item in iterates if item.linearised.stage <= 1]
     higher = [item for item in iterates if item.linearised.stage > 1]
-    coarse, limit = np.sqrt(settings.tolerance), settings.max_iterations
+    coarse = np.sqrt(settings.tolerance)
+    limit = settings.max_iterations
     mixer = _Anderson(len(equations.amplitude))
     equations.hold(equations.total(higher))
     motion = equations.solve(equations.total(first))
     for tolerance in (coarse, settings.tolerance):
         while True:
             if not _update_first_stage(first, motion, mixer, tolerance, limit):
+                # Stage 1 has converged, so the costlier corrections may follow it.
                 changed = _update_higher_stage(higher, motion, coarse, limit)
                 if not changed.any():
                     break
@@ -154,8 +160,8 @@ def _update_higher_stage(
     for stage in sorted({item.linearised.stage for item in iterates}):
         for item in (item for item in iterates if item.linearised.stage == stage):
             if item.coefficients is not None:
-                own = motion.of(item.force.dofs)
-                item.residual = item.linearised.residual(own, item.coefficients)
+                local_motion = motion.of(item.force.dofs)
+                item.residual = item.linearised.residual(local_motion, item.coefficients)
             if (cases := item.pending(tolerance, limit)).any():
                 item.accept(item.propose(motion), cases)
                 changed |= cases
@@ -195,9 +201,11 @@ class _Anderson:
         steps, moves = np.stack(self.differences, axis=2).swapaxes(0, 1)
         steps = steps / scale[:, None]
         products = steps @ steps.swapaxes(1, 2)
+        # Tikhonov regularisation, because successive differences become parallel.
         products += (1e-6 * products + 1e-100) * np.eye(ANDERSON_DEPTH)
         weights = np.linalg.solve(products, steps @ (residual / scale)[..., None])
         mixed = proposed - (weights * moves).sum(axis=1)
+        # A damping coefficient must not turn negative; such a one takes half a plain step.
         mixed = np.where(mixed * proposed > 0, mixed, proposed - residual / 2)
         parts = np.split(mixed, np.cumsum(sizes)[:-1], axis=1)
         return [part.reshape(values.shape) for part, values in zip(parts, new, strict=True)]

@@ -60,9 +60,9 @@ class Solution:
 
     def take(self, index: batch.Index) -> Self:
         """Return some load cases of a batch; an integer removes the batch axis."""
-        own = {name: getattr(self, name) for name in self.__dataclass_fields__}
-        excitation = own.pop("excitation").take(index)
-        return replace(self, excitation=excitation, **batch.take(own, index))
+        values = {name: getattr(self, name) for name in self.__dataclass_fields__}
+        excitation = values.pop("excitation").take(index)
+        return replace(self, excitation=excitation, **batch.take(values, index))
 
     def to_rotor_inputs(self) -> Self:
         """Return the response to the waves and the first wind input alone."""
@@ -72,14 +72,14 @@ class Solution:
     @property
     def converged(self) -> np.ndarray:
         """Whether all forces have converged (...)."""
-        each = [force.converged for force in self.convergence.values()]
-        return np.all([np.ones(self.offset.shape[:-1]), *each], axis=0)
+        by_force = [force.converged for force in self.convergence.values()]
+        return np.all([np.ones(self.offset.shape[:-1]), *by_force], axis=0)
 
     @property
     def iterations(self) -> np.ndarray:
         """Largest number of updates (...) of any force."""
-        each = [force.iterations for force in self.convergence.values()]
-        return np.max([np.zeros(self.offset.shape[:-1], dtype=int), *each], axis=0)
+        by_force = [force.iterations for force in self.convergence.values()]
+        return np.max([np.zeros(self.offset.shape[:-1], dtype=int), *by_force], axis=0)
 
     @property
     def failure(self) -> str:
@@ -120,6 +120,7 @@ class Solution:
         energy = self.excitation.stacked(self.motion.shape[-2]) * weights
         size = np.sqrt(energy).astype(self.motion.real.dtype)
         motion = self.motion * size[..., None, :, :]
+        # With real and imaginary parts side by side, one real product sums over all frequencies.
         motion = as_real(motion.reshape(*motion.shape[:-2], -1)).astype(float, copy=False)
         spectra = self.incoherent
         numbers = as_real(np.ascontiguousarray(spectra).reshape(*spectra.shape[:-2], -1))
@@ -186,7 +187,9 @@ def solve(
     dofs = dofs or tuple(dict.fromkeys(dof for force in forces for dof in force.dofs))
     start = equilibrium(forces, dofs) if position is None else np.atleast_2d(position)
     cases = excitation.batched()
-    count, inputs = len(cases.wave_spectrum), cases.active_inputs
+    count = len(cases.wave_spectrum)
+    inputs = cases.active_inputs  # of the whole batch, so that all chunks have the same shape
+    # Forces that are stacked over designs cannot be divided into chunks.
     pieces = 1 if len(start) > 1 else min(count, math.ceil(count * len(cases.omega) / CHUNK))
     chunks = np.array_split(np.arange(count), pieces)
     parts = [
@@ -213,6 +216,8 @@ def _solve_chunk(
         load = constant.mean_force
         position = equilibrium(forces, dofs, start.repeat(len(load), axis=0), load)
         constant, iterated, retained = linearised(forces, dofs, position, excitation)
+
+    # The degrees of freedom on which no iterated force acts are eliminated once.
     spectra = excitation.stacked(max(inputs, input_count(excitation, constant)))
     equations = Equations(dofs, retained, constant, position, excitation.omega, spectra)
     iterates = [Iterate(*item, retained, excitation.sizes) for item in iterated]
@@ -221,7 +226,7 @@ def _solve_chunk(
     named = len(excitation.heading) + WIND_INPUTS
     reduced = equations.folded(named) if spectra.shape[1] > named + len(retained) else equations
     motion, terms, convergence = converge(reduced, iterates, settings)
-    if reduced is not equations:
+    if reduced is not equations:  # the transfer functions of the single inputs are still needed
         equations.hold(reduced.held)
         motion = equations.solve(terms)
     return solution_fields(equations, motion, iterates) | {
@@ -268,22 +273,25 @@ def linearised(
     kept: Dofs = (),
 ) -> tuple[LinearTerms, list[tuple[Force, LinearisedForce, np.ndarray]], Dofs]:
     """Return the sum of the linear forces, the iterated forces, and the DOFs to retain."""
-    constant, iterated, needed, sizes = LinearTerms(), [], set(kept), excitation.sizes
+    constant = LinearTerms()
+    iterated = []
+    needed = set(kept)
     for force in forces:
-        own = reindex(position, dofs, force.dofs)
-        found = force.linearise(own, excitation)
-        if isinstance(found, LinearTerms):
-            terms = with_static_stiffness(found, force, own)
-            terms = terms.checked(force.name, d=len(force.dofs), **sizes)
+        local_position = reindex(position, dofs, force.dofs)
+        linear = force.linearise(local_position, excitation)
+        if isinstance(linear, LinearTerms):
+            terms = with_static_stiffness(linear, force, local_position)
+            terms = terms.checked(force.name, d=len(force.dofs), **excitation.sizes)
             constant += terms.reindexed(force.dofs, dofs)
-        elif isinstance(found, LinearisedForce):
-            iterated.append((force, found, own))
+        elif isinstance(linear, LinearisedForce):
+            iterated.append((force, linear, local_position))
         else:
             raise ValueError(
-                f"force {force.name!r}: linearise returned {type(found).__name__}, expected "
+                f"force {force.name!r}: linearise returned {type(linear).__name__}, expected "
                 "LinearTerms or a LinearisedForce"
             )
-        if isinstance(found, LinearisedForce) or found.residual_psd is not None:
+        # An incoherent force is an input of the condensed equations, so its DOFs are retained too.
+        if isinstance(linear, LinearisedForce) or linear.residual_psd is not None:
             needed |= set(force.dofs)
     return constant, iterated, tuple(dof for dof in dofs if dof in needed) or dofs
 

@@ -144,11 +144,8 @@ class _Floater:
     """
 
     def __init__(self, response: Response, rotor: RotorResponse):
-        self.response, omega, dofs = (
-            response.to_rotor_inputs(),
-            response.excitation.omega,
-            response.dofs,
-        )
+        self.response = response.to_rotor_inputs()
+        omega, dofs = response.excitation.omega, response.dofs
         unit = np.eye(len(dofs))[:, [dofs.index(name) for name in ROTOR_SIGNALS]]
         self._receptance = np.linalg.solve(response.stiffness_at(np.arange(len(omega))), unit)
         self._by_motion, self._by_wind = rotor.equations(omega, dofs)
@@ -206,12 +203,16 @@ def solve_closed_loop(
     start : RotorResponse
         First estimate, such as that with the nacelle at rest.
     """
-    rotor, floater = start, _Floater(solve_with(start), start)
-    response, thrust, to_feedback = floater.response, np.zeros_like(records.wind), None
+    rotor = start
+    floater = _Floater(solve_with(rotor), rotor)
+    response = floater.response
+    thrust = np.zeros_like(records.wind)  # the part that the linear rotor does not explain
+    to_feedback = None
     size = linearised_size = _monitored(response, rotor)
     for passes in range(1, MAX_PASSES + 1):
         sample = simulate_pass(wind, response, rotor, records, thrust, to_feedback)
-        rotor, to_feedback = identify(sample, start.nacelle), sample.to_feedback
+        rotor = identify(sample, start.nacelle)
+        to_feedback = sample.to_feedback
         response = floater.with_rotor(rotor)
         if _change(_monitored(response, rotor), linearised_size) > _SAME_DRAG:
             floater = _Floater(solve_with(rotor), rotor)
@@ -276,14 +277,12 @@ def _motion(
     """
 
     def at_harmonics(transfer: NDArray) -> NDArray:
-        found = fourier.interpolated(records.omega, response.excitation.omega, transfer)
-        found[0] = found[0].real
-        return (rows @ found[..., None]).astype(np.complex64)
+        values = fourier.interpolated(records.omega, response.excitation.omega, transfer)
+        values[0] = values[0].real  # the mean has no phase
+        return (rows @ values[..., None]).astype(np.complex64)
 
-    to_wind, (wind, residual) = (
-        at_harmonics(response.to_wind),
-        equivalent_winds(rotor, records, thrust),
-    )
+    to_wind = at_harmonics(response.to_wind)
+    wind, residual = equivalent_winds(rotor, records, thrust)
     linear = to_wind * wind[:, None]
     for transfer, waves in zip(response.to_wave, records.waves, strict=True):
         linear += at_harmonics(transfer) * waves[:, None]
