@@ -1,4 +1,4 @@
-"""Times fits, contours, sampling and lifetime damage: python benchmarks/bench_fatigue.py [--large]
+"""Times fits, contours, sampling and lifetime damage: python -m benchmarks.bench_fatigue [--large]
 [--study STUDY].
 
 Damage: states x 36 points from transfer functions of two correlated moments and one spectrum per
@@ -19,7 +19,6 @@ from fowtio.lifetime.fatigue.study import fatigue_study
 from fowtio.study.site import load_site
 from model.loads.fatigue import (
     TubeSection,
-    cross_moments,
     damage_rate,
     moments_around,
     range_distribution,
@@ -29,6 +28,7 @@ from model.loads.sn_curves import sn_curve
 from model.metocean.contours import iform_surface, reliability_index
 from model.metocean.fit import fit_joint, site_forms
 from model.metocean.joint_distribution import sample, to_standard
+from validation.tools.gaussian import cross_moments
 
 ROWS = stress_rows(
     TubeSection(diameter=6.5, thickness=0.027), np.linspace(0, 2 * np.pi, 36, endpoint=False)

@@ -16,7 +16,6 @@ from numpy.typing import ArrayLike
 
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import moments
-from model.frequencies import integration_weights
 from model.loads.sn_curves import MEGAPASCAL, SNCurve
 
 RANGE_METHODS = ("dirlik", "tovo_benasciutti", "zhao_baker", "narrow_band")
@@ -256,11 +255,6 @@ class TubeSection:
             )
 
     @property
-    def area(self) -> float:
-        """Area of the steel [m²]."""
-        return float(np.pi * self.thickness * (self.diameter - self.thickness))
-
-    @property
     def second_moment(self) -> float:
         """Second moment of area about a diameter [m⁴]."""
         return float(np.pi / 64 * (self.diameter**4 - (self.diameter - 2 * self.thickness) ** 4))
@@ -305,28 +299,3 @@ def moments_around(rows: np.ndarray, cross: np.ndarray) -> np.ndarray:
     """
     out = np.einsum("pi,...kij,pj->...pk", rows, cross, rows, optimize=True)
     return np.maximum(out, 0.0)
-
-
-def cross_moments(transfers, spectra, omega) -> np.ndarray:
-    """Return the real cross-spectral moments of loads that several inputs cause, phases kept.
-
-    Parameters
-    ----------
-    transfers : (..., c, r, n) complex array
-        Transfer functions of c loads to r uncorrelated inputs.
-    spectra : (..., r, n) array
-        One-sided spectra of the inputs [unit²/(rad/s)].
-    omega : (n,) array
-        [rad/s]
-
-    Returns
-    -------
-    (..., 4, c, c) array
-        Moments m0, m1, m2 and m4 in Hz of the real part of Σ H S H^H.
-    """
-    energy = np.asarray(spectra) * integration_weights(omega)
-    loads = np.asarray(transfers) * np.sqrt(energy)[..., None, :, :]
-    numbers = loads.reshape(*loads.shape[:-2], -1).view(float)
-    powers = (omega / (2 * np.pi)) ** np.array(ORDERS)[:, None]
-    powers = np.tile(powers.repeat(2, axis=-1), loads.shape[-2])
-    return (numbers[..., None, :, :] * powers[:, None]) @ numbers[..., None, :, :].swapaxes(-1, -2)

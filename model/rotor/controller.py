@@ -45,11 +45,6 @@ class Filter:
             denominator=np.polymul(self.denominator, other.denominator),
         )
 
-    def response(self, omega: NDArray) -> NDArray:
-        """Return the complex response (n) at angular frequencies (n) [rad/s]."""
-        s = 1j * np.asarray(omega)
-        return np.polyval(self.numerator, s) / np.polyval(self.denominator, s)
-
 
 PASS = Filter(numerator=np.ones(1), denominator=np.ones(1))
 

@@ -132,13 +132,6 @@ class ControlledRotor:
         return _steady_guess(self, self.start_winds)
 
     @property
-    def rated_wind_speed(self) -> float:
-        """Lowest wind speed with about the rated torque, among the `start_winds`."""
-        torque = self._operating_curves[2]
-        rated = min(self.controller.torque.rated_torque, torque.max())
-        return float(self.start_winds[np.argmax(torque >= 0.95 * rated)])
-
-    @property
     def limits(self) -> NDArray:
         """Lower and upper limits (2, 5) that the controller sets to the `ROTOR_SIGNALS`."""
         pitch, law = self.controller.pitch, self.controller.torque
@@ -398,38 +391,6 @@ class RotorStep:
         held, no_wake = self.drivetrain._replace(inertia=np.inf), self.wake._replace(row=0)
         state, outputs = self._integrate(held, no_wake, state, np.array([inputs]))
         return state, outputs[0, OUTPUTS.index("wind_estimate")]
-
-
-def simulate(
-    rotor: ControlledRotor,
-    wind: ArrayLike,
-    step: float,
-    *,
-    velocity: ArrayLike | None = None,
-    rate: ArrayLike | None = None,
-    start: NDArray | None = None,
-) -> RotorHistory:
-    """Return the time series of a rotor with its controller in given winds.
-
-    Parameters
-    ----------
-    wind : (t, c) array
-        Rotor-effective wind along the shaft for each case [m/s].
-    step : float
-        Time step [s].
-    velocity, rate : (t, c) array, optional
-        Of the nacelle downwind [m/s] and in pitch [rad/s]. The default is a nacelle at rest.
-    start : (s, c) array, optional
-        States to begin with. The default is near the steady operation in the mean wind.
-    """
-    wind = np.asarray(wind, dtype=float)
-    still = np.zeros_like(wind)
-    moved = still if velocity is None else np.asarray(velocity, dtype=float)
-    turned = still if rate is None else np.asarray(rate, dtype=float)
-    advance = RotorStep(rotor, step)
-    state = advance.start(wind.mean(axis=0)) if start is None else start
-    _, out = advance.integrate(state, np.stack([wind, moved, turned], axis=1))
-    return RotorHistory(step=step, values=out.transpose(1, 0, 2))
 
 
 def steady_state(

@@ -216,22 +216,3 @@ def tower_modes(tower: Tower, names: Sequence[str]) -> TowerModes:
         shortening=total - slopes / 2,
         top_shortening=total[-1],
     )
-
-
-def top_position(tower: Tower, names: Sequence[str], deflection: ArrayLike) -> NDArray:
-    """Return the position of the tower top.
-
-    Parameters
-    ----------
-    names : sequence of str
-        Tower degrees of freedom.
-    deflection : (k,) array
-        Deflection of each [m].
-
-    Returns
-    -------
-    (3,) array
-        [m]
-    """
-    displacement = tower_modes(tower, names).top_displacement(np.asarray(deflection, dtype=float))
-    return displacement + [0.0, 0.0, tower.top_height]

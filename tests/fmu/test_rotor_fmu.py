@@ -10,6 +10,7 @@ import fatpack
 import numpy as np
 import pytest
 from fmu_samples import make
+from rotor_in_wind import simulate
 
 import fowtio
 from fowtio.analysis.assembly import assemble_study
@@ -30,7 +31,7 @@ from model.reduce.state_space import StateSpace
 from model.reduce.wind_filter import filter_response
 from model.rotor.closed_loop import RotorInWind
 from model.rotor.response import ROTOR_SIGNALS
-from model.rotor.simulation import simulate, steady_state
+from model.rotor.simulation import steady_state
 
 WIND = 14.0  # m/s
 CONTROL_STEP = 0.1  # s

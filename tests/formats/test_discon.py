@@ -70,6 +70,11 @@ _OLD = {
 }
 
 
+def filter_response(transfer, omega):
+    s = 1j * np.asarray(omega)
+    return np.polyval(transfer.numerator, s) / np.polyval(transfer.denominator, s)
+
+
 def discon_text(old=False, **changes):
     """A DISCON.IN of version 2.10 or (old) 2.5."""
     values = _COMMON | (_OLD if old else _NEW) | changes
@@ -104,7 +109,7 @@ def test_versions_give_the_same_controller(tmp_path):
     assert new.torque.mode == old.torque.mode == "wind_estimate"
     assert new.torque.constant_power
     assert old.torque.constant_power
-    responses = [c.notches.response(omega) for c in (new, old)]
+    responses = [filter_response(c.notches, omega) for c in (new, old)]
     np.testing.assert_allclose(*responses, rtol=1e-12)
 
 
@@ -112,8 +117,8 @@ def test_filters_have_their_closed_forms(tmp_path):
     control, s = read(tmp_path).controller, 1j * np.array([0.3, 1.5, 3.0])
     low = 1.5**2 / (s**2 + 2 * 0.7 * 1.5 * s + 1.5**2)
     notch = (s**2 + 2 * 3 * 0.1 * s + 9) / (s**2 + 2 * 3 * 0.5 * s + 9)
-    np.testing.assert_allclose(control.speed_filter.response(s.imag), low, rtol=1e-12)
-    np.testing.assert_allclose(control.notches.response(s.imag), notch, rtol=1e-12)
+    np.testing.assert_allclose(filter_response(control.speed_filter, s.imag), low, rtol=1e-12)
+    np.testing.assert_allclose(filter_response(control.notches, s.imag), notch, rtol=1e-12)
 
 
 def test_feedback_pitches_to_feather_when_the_nacelle_moves_downwind(tmp_path):

@@ -8,6 +8,7 @@ import control
 import numpy as np
 import pytest
 import scipy
+from rotor_in_wind import simulate
 
 import fowtio
 from fowtio.linear.alerts import check_alerts, stability_alerts
@@ -15,7 +16,7 @@ from fowtio.resources import case_folder
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import rotor_derivatives
 from model.rotor.linear_controller import RotorSchedule
-from model.rotor.simulation import simulate, steady_state
+from model.rotor.simulation import steady_state
 from model.rotor.tangent import tangent_rotor
 
 SPAR = case_folder("oc3_spar") / "oc3.fowt"  # its radiation is the quickest to fit

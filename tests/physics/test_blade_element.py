@@ -7,7 +7,7 @@ import pytest
 
 from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
-from fowtio.formats.openfast.rotor_table import read_rotor_table, write_rotor_table
+from fowtio.formats.openfast.rotor_table import read_rotor_table
 from model.aero.blade_element import (
     BladeElementRotor,
     BladeSections,
@@ -16,6 +16,7 @@ from model.aero.blade_element import (
     rotor_loads,
 )
 from model.aero.performance import operating_turbine, rotor_derivatives
+from validation.scripts.rotor_table import write_rotor_table
 
 ANGLE = np.radians(np.arange(-720, 721) / 4)
 

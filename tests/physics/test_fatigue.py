@@ -14,7 +14,6 @@ from model.environment.sea import SeaState, wave_spectrum
 from model.loads.fatigue import (
     RANGE_METHODS,
     TubeSection,
-    cross_moments,
     damage_equivalent_load,
     damage_rate,
     moments_around,
@@ -32,7 +31,7 @@ from model.loads.sn_curves import (
     thickness_factor,
     weld_concentration,
 )
-from validation.tools.gaussian import gaussian_histories
+from validation.tools.gaussian import cross_moments, gaussian_histories
 
 OMEGA = np.linspace(0.002, 6.0, 6000)
 
@@ -243,7 +242,6 @@ def test_thickness_and_misalignment():
 
 def test_a_tube_is_a_tube():
     tube = TubeSection(diameter=6.0, thickness=0.027)
-    assert tube.area == pytest.approx(np.pi / 4 * (6.0**2 - 5.946**2))
     # thin wall, (t/D)^2
     assert tube.second_moment == pytest.approx(np.pi / 8 * 5.973**3 * 0.027, rel=1e-4)
     assert tube.modulus == pytest.approx(tube.second_moment / 3)

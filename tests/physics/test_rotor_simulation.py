@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
+from rotor_in_wind import simulate
 
 from model.aero.performance import RotorPerformance, rotor_derivatives
 from model.dynamics.excitation import input_spectra
@@ -20,7 +21,7 @@ from model.rotor.controller import (
     low_pass,
 )
 from model.rotor.records import random_records
-from model.rotor.simulation import OUTPUTS, ControlledRotor, simulate, steady_state
+from model.rotor.simulation import OUTPUTS, ControlledRotor, steady_state
 from model.rotor.tangent import tangent_rotor
 
 RADIUS, INERTIA, SPEED, TORQUE = 63.0, 4.4e7, 1.267, 4.18e6

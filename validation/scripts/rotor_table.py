@@ -12,10 +12,43 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.atomic import write_file
 from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
-from fowtio.formats.openfast.rotor_table import write_rotor_table
 from model.aero.blade_element import blade_performance
+from model.aero.performance import RotorPerformance
+
+
+def write_rotor_table(path: str | Path, rotor: RotorPerformance, title: str) -> None:
+    """Write the coefficients of a rotor, every line in the position where ROSCO reads it.
+
+    Parameters
+    ----------
+    title : str
+        First line of the file.
+    """
+
+    def rows(title: str, table: np.ndarray) -> list[str]:
+        return [f"#  {title}", "", *("".join(f"{x:11.6f}" for x in row) for row in table), "", ""]
+
+    pitch, ratio = np.degrees(rotor.pitch), rotor.tip_speed_ratio
+    lines = [
+        f"# {title}",
+        "# Blade-element momentum theory, by fowtio",
+        "",
+        f"# Pitch angle vector, {len(pitch)} entries - x axis (matrix columns) (deg)",
+        "  ".join(str(round(float(x), 6)) for x in pitch),
+        f"# TSR vector, {len(ratio)} entries - y axis (matrix rows) (-)",
+        "  ".join(str(round(float(x), 6)) for x in ratio),
+        "# Wind speed vector - z axis (m/s)",
+        "10",
+        "",
+        *rows("Power coefficient", rotor.power),
+        *rows("Thrust coefficient", rotor.thrust),
+        *rows("Torque coefficient", rotor.power / ratio[:, None]),
+    ]
+    write_file(path, "\n".join(lines))
+
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)

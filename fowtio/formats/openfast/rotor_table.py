@@ -14,11 +14,9 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
 from fowtio.formats.text import number_table, numbers, read_lines
-from model.aero.performance import RotorPerformance
 from model.conventions import freeze
 from model.describe import brief_repr
 
@@ -89,37 +87,6 @@ def read_rotor_table(path: str | Path) -> RotorTable:
     tables = {name: _table(path, name, blocks, shape) for name in ("power", "thrust", "torque")}
     _check_identity(path, blocks, vectors["tip_speed_ratio"], tables)
     return RotorTable(pitch=np.radians(vectors.pop("pitch")), **vectors, **tables, source=str(path))
-
-
-def write_rotor_table(path: str | Path, rotor: RotorPerformance, title: str) -> None:
-    """Write the coefficients of a rotor, every line in the position where ROSCO reads it.
-
-    Parameters
-    ----------
-    title : str
-        First line of the file.
-    """
-
-    def rows(title: str, table: np.ndarray) -> list[str]:
-        return [f"#  {title}", "", *("".join(f"{x:11.6f}" for x in row) for row in table), "", ""]
-
-    pitch, ratio = np.degrees(rotor.pitch), rotor.tip_speed_ratio
-    lines = [
-        f"# {title}",
-        "# Blade-element momentum theory, by fowtio",
-        "",
-        f"# Pitch angle vector, {len(pitch)} entries - x axis (matrix columns) (deg)",
-        "  ".join(str(round(float(x), 6)) for x in pitch),
-        f"# TSR vector, {len(ratio)} entries - y axis (matrix rows) (-)",
-        "  ".join(str(round(float(x), 6)) for x in ratio),
-        "# Wind speed vector - z axis (m/s)",
-        "10",
-        "",
-        *rows("Power coefficient", rotor.power),
-        *rows("Thrust coefficient", rotor.thrust),
-        *rows("Torque coefficient", rotor.power / ratio[:, None]),
-    ]
-    write_file(path, "\n".join(lines))
 
 
 def _blocks(path: Path) -> dict[str, tuple[int, str, list[tuple[int, str]]]]:

@@ -1,0 +1,38 @@
+"""A rotor with its controller in prescribed winds and motions of the nacelle."""
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+from model.rotor.simulation import ControlledRotor, RotorHistory, RotorStep
+
+
+def simulate(
+    rotor: ControlledRotor,
+    wind: ArrayLike,
+    step: float,
+    *,
+    velocity: ArrayLike | None = None,
+    rate: ArrayLike | None = None,
+    start: NDArray | None = None,
+) -> RotorHistory:
+    """Return the time series of a rotor with its controller in given winds.
+
+    Parameters
+    ----------
+    wind : (t, c) array
+        Rotor-effective wind along the shaft for each case [m/s].
+    step : float
+        Time step [s].
+    velocity, rate : (t, c) array, optional
+        Of the nacelle downwind [m/s] and in pitch [rad/s]. The default is a nacelle at rest.
+    start : (s, c) array, optional
+        States to begin with. The default is near the steady operation in the mean wind.
+    """
+    wind = np.asarray(wind, dtype=float)
+    still = np.zeros_like(wind)
+    moved = still if velocity is None else np.asarray(velocity, dtype=float)
+    turned = still if rate is None else np.asarray(rate, dtype=float)
+    advance = RotorStep(rotor, step)
+    state = advance.start(wind.mean(axis=0)) if start is None else start
+    _, out = advance.integrate(state, np.stack([wind, moved, turned], axis=1))
+    return RotorHistory(step=step, values=out.transpose(1, 0, 2))
