@@ -25,7 +25,6 @@ from fowtio.report.quantities import point_label
 from fowtio.study.case import ALL_DOFS
 from fowtio.study.load_cases import SAME_SPEED, LoadCase, Operation
 from model.aero.performance import rotor_derivatives
-from model.aeroelastic.channels import CYCLIC_ROWS, OTHER_BLADES, TurbineChannels, matrix_channels
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.describe import brief_repr
 from model.drag.elements import steady_drag
@@ -50,6 +49,7 @@ from model.loads.sections import with_extras
 from model.rotor.closed_loop import RotorInWind
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 from model.rotor.response import ROTOR_SIGNALS, mounted_response, with_idle_dofs
+from model.structure.channels import CYCLIC_ROWS, OTHER_BLADES, TurbineChannels, matrix_channels
 from model.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,

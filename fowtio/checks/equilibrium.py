@@ -12,13 +12,13 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.checks.hull import basin_scale, draft
 from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label
-from model.aeroelastic.kinematics import ROTOR_DOFS
 from model.aeroelastic.stability import blade_damping
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.equilibrium import static_terms
 from model.dynamics.modes import leading_dof
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.rotor.response import THRUST
+from model.structure.kinematics import ROTOR_DOFS
 
 GROSS_IMBALANCE = 0.05  # of the buoyancy; the turbine is 4 to 15 % of a floater's weight
 

@@ -28,12 +28,12 @@ from fowtio.formats.text import is_number, number
 from fowtio.linear.alerts import stability_alerts
 from fowtio.progress import entry_point, log
 from fowtio.study.case import load
-from model.aeroelastic.channels import CYCLIC_ROWS
 from model.describe import brief_repr
 from model.reduce.equations import WINDS
 from model.reduce.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS
 from model.reduce.tension_table import OFFSETS
 from model.reduce.wind_filter import rotor_gain
+from model.structure.channels import CYCLIC_ROWS
 
 VERSIONS = ("2.0", "3.0")
 CONTROLLERS = ("deck", "none")

@@ -36,7 +36,6 @@ from fowtio.fmu.tables import (
 from fowtio.linear.fit import SolvedCase, solved_case
 from fowtio.linear.waves import separation, with_headings
 from fowtio.study.load_cases import LoadCase
-from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.conventions import PLATFORM_DOFS
 from model.drag.drift_damping import damped
 from model.drag.linearisation import linear_drag_model
@@ -55,6 +54,7 @@ from model.reduce.reduction import Reduction
 from model.reduce.remainder import line_loads, missed_line_loads
 from model.reduce.tension_table import TensionTable, tension_table
 from model.reduce.wind_filter import averaging_filter
+from model.structure.kinematics import ROOT_CHANNELS
 from model.system.assemble import System, to_platform
 from model.system.response import Response, solve
 

@@ -26,13 +26,13 @@ from fowtio.results.study_model import build
 from fowtio.results.study_results import StudyResults
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
-from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.dynamics.settings import Settings
 from model.loads.channels import ChannelResponse, LinearOutputs
 from model.reduce.equations import SENSED, WINDS, LinearEquations
 from model.reduce.reduction import Reduction
 from model.rotor.linear_controller import ROTOR_AZIMUTH
 from model.rotor.tangent import CONTROLS
+from model.structure.kinematics import ROOT_CHANNELS
 
 
 @entry_point

@@ -13,13 +13,13 @@ from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, frequency_axis, lo
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, panel_label, point_label, worth_drawing
 from fowtio.report.table import Table, columns
-from model.aeroelastic.channels import matrix_channels
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr, internal, quantity
 from model.dynamics.modes import WHIRLS
 from model.frequencies import integration_weights
 from model.loads.channels import ChannelResponse, channel_response, linear_outputs, response_spectra
 from model.rotor.response import ROTOR_SIGNALS
+from model.structure.channels import matrix_channels
 from model.structure.contributions import turbine_contribution
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import condense

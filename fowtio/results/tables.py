@@ -24,7 +24,6 @@ from fowtio.report.quantities import (
 from fowtio.report.table import ROW, Column, Table, columns
 from fowtio.study.case import SETTINGS
 from fowtio.study.load_cases import LoadCase
-from model.aeroelastic.kinematics import ROTOR_DOFS
 from model.conventions import dof_unit
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
@@ -33,6 +32,7 @@ from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.rotor.response import ROTOR_SIGNALS
 from model.structure.blade import BLADE_MODES
+from model.structure.kinematics import ROTOR_DOFS
 from model.structure.tower import TOWER_MODES
 from model.system.assemble import all_parts
 

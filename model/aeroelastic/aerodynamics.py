@@ -28,10 +28,10 @@ from model.aero.blade_element import induced_velocity, section_forces
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.tower import cross_flow_drag
 from model.aero.unsteady import unsteady_slopes
-from model.aeroelastic.kinematics import PITCH, BladePoints, Pose
-from model.aeroelastic.structure import LinearLoads, MeanState
 from model.environment.wind import COMPONENT_RATIOS, MeanWind
 from model.interpolation import interpolate
+from model.structure.kinematics import PITCH, BladePoints, Pose
+from model.structure.loads import LinearLoads, MeanState
 
 FINE = 10  # azimuths per one of the kinematics, for the tower influence and the turbulence
 _STEP = 1e-3  # m/s, for the derivatives of the flow, which is almost linear in the wind

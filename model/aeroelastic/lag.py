@@ -14,8 +14,8 @@ import scipy
 from numpy.typing import NDArray
 
 from model.aeroelastic.aerodynamics import AerodynamicLoads
-from model.aeroelastic.kinematics import DRIVETRAIN, GENERATOR
 from model.dynamics.motion import as_real
+from model.structure.kinematics import DRIVETRAIN, GENERATOR
 
 # Frequencies of the table over the rotor speed. Linear interpolation errs by 0.5 % of a lag term.
 _RATIOS = 0.01 * np.sinh(np.linspace(-10, 10, 101))

@@ -12,7 +12,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.aeroelastic.aerodynamics import AerodynamicLoads
-from model.aeroelastic.kinematics import BLADES, COORDINATES
+from model.structure.kinematics import BLADES, COORDINATES
 
 
 def blade_damping(loads: AerodynamicLoads) -> NDArray:

@@ -17,18 +17,7 @@ from numpy.typing import NDArray
 
 from model import fourier
 from model.aeroelastic.aerodynamics import AerodynamicLoads, Airflow
-from model.aeroelastic.channels import TurbineChannels, turbine_channels
-from model.aeroelastic.kinematics import (
-    COORDINATES,
-    DRIVETRAIN,
-    GENERATOR,
-    PITCH,
-    THRUST_ROW,
-    TORQUE_ROW,
-    Kinematics,
-)
 from model.aeroelastic.lag import Lag
-from model.aeroelastic.structure import LinearLoads, MeanState, blade_weight, structural_loads
 from model.aeroelastic.turbulence import TurbulentLoads
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
@@ -40,6 +29,17 @@ from model.environment.wind import WindState
 from model.environment.wind_grid import WindGrid
 from model.frequencies import cached_by_grid
 from model.rotor.response import ROTOR_SIGNALS, NacelleMotion
+from model.structure.channels import TurbineChannels, turbine_channels
+from model.structure.kinematics import (
+    COORDINATES,
+    DRIVETRAIN,
+    GENERATOR,
+    PITCH,
+    THRUST_ROW,
+    TORQUE_ROW,
+    Kinematics,
+)
+from model.structure.loads import LinearLoads, MeanState, blade_weight, structural_loads
 from model.structure.turbine import ControlInputs, TurbineMatrices
 
 AZIMUTHS = 12  # of a revolution; twice as many change no statistic of the scorecard by 0.4 %

@@ -11,7 +11,6 @@ from typing import Any
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.aeroelastic.channels import MatrixChannels
 from model.aeroelastic.turbine import AeroelasticTurbine
 from model.conventions import PLATFORM_DOFS, dof_unit, euler_angles, platform_indices
 from model.describe import brief_repr
@@ -24,6 +23,7 @@ from model.mooring.dynamic import at_frequencies, nonlinear_variance_factor
 from model.mooring.network import MooringSystem
 from model.mooring.system import MooringState, mooring_state
 from model.rotor.response import ROTOR_SIGNALS
+from model.structure.channels import MatrixChannels
 from model.structure.frame import displaced_point
 from model.structure.tower import TOWER_MODES
 from model.system.assemble import MeanPosition, System, to_platform

@@ -12,12 +12,12 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.aeroelastic.turbine import AeroelasticTurbine
 from model.dynamics.dofs import reindex
 from model.frequencies import band_edges, integration_weights
 from model.loads.channels import LinearOutputs, channel_response, channel_rows, response_spectra
 from model.loads.periodic import Harmonics
+from model.structure.kinematics import ROOT_CHANNELS
 from model.system.response import Response
 
 _NEGLIGIBLE = 2e-3  # probability of a frequency of the grid, over the largest of that harmonic

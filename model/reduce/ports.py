@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
-from model.aeroelastic.channels import TurbineChannels
 from model.blocks import Block
 from model.conventions import PLATFORM_DOFS, attitude, dof_unit, point_motion
 from model.dynamics.dofs import of_platform, reindex
@@ -25,6 +24,7 @@ from model.reduce.reduction import SPEED_RATE, Reduction
 from model.reduce.state_space import StateSpace
 from model.rotor.simulation import ControlledRotor
 from model.rotor.tangent import SIGNALS
+from model.structure.channels import TurbineChannels
 from model.structure.frame import Frame
 from model.structure.turbine import TurbineStructure, nacelle_motion, tower_bending, tower_motion
 from model.system.assemble import MeanPosition, System

@@ -9,7 +9,6 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.aeroelastic.kinematics import ROTOR_DOFS
 from model.aeroelastic.turbine import AeroelasticTurbine
 from model.conventions import PLATFORM_DOFS, attitude, freeze
 from model.describe import brief_repr
@@ -30,6 +29,7 @@ from model.rotor.forces import AerodynamicLag, RotorFeedback
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.structure.contributions import added_mass_contribution
 from model.structure.dampers import DamperTerms
+from model.structure.kinematics import ROTOR_DOFS
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import TurbineMatrices
 

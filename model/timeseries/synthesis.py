@@ -10,8 +10,6 @@ import numpy as np
 from scipy.integrate import cumulative_trapezoid
 
 from model import fourier
-from model.aeroelastic.channels import CYCLIC_ROWS
-from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.describe import brief_repr
 from model.environment.sea import moments
 from model.loads.channels import (
@@ -27,6 +25,8 @@ from model.loads.periodic import Harmonics
 from model.rotor.closed_loop import residual_thrust
 from model.rotor.records import STEP, Records
 from model.rotor.response import THRUST
+from model.structure.channels import CYCLIC_ROWS
+from model.structure.kinematics import ROOT_CHANNELS
 from model.system.closed_loop import (
     MAX_PASSES,
     RELAXATION,

@@ -9,13 +9,13 @@ from scipy.spatial.distance import cdist
 import fowtio
 from model.aeroelastic import turbine as module
 from model.aeroelastic.aerodynamics import Airflow
-from model.aeroelastic.channels import matrix_channels
-from model.aeroelastic.kinematics import BLADES, COORDINATES, BladePoints, Kinematics
-from model.aeroelastic.structure import MeanState
 from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.environment.wind import MeanWind, WindState, coherence_rate, side_spectra, wind_spectrum
 from model.environment.wind_grid import WindGrid
 from model.structure.blade import BLADE_DOFS
+from model.structure.channels import matrix_channels
+from model.structure.kinematics import BLADES, COORDINATES, BladePoints, Kinematics
+from model.structure.loads import MeanState
 
 SPEED = 1.2  # rad/s
 EXACT = 1e-6  # relative error of the central differences

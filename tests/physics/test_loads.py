@@ -5,7 +5,6 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.aeroelastic.channels import matrix_channels
 from model.conventions import attitude, attitude_rate
 from model.dynamics.excitation import input_spectra
 from model.dynamics.force import ConstantMatrices
@@ -13,6 +12,7 @@ from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.loads.channels import channel_response, channel_rows, linear_outputs, response_spectra
 from model.mooring.system import mooring_state
+from model.structure.channels import matrix_channels
 from model.system.response import solve
 
 G = 9.80665

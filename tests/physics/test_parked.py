@@ -17,14 +17,14 @@ from model.aero.blade_element import BladeSections
 from model.aero.parked import Parked
 from model.aero.tower import TowerDrag, with_tower_drag
 from model.aeroelastic.aerodynamics import Airflow
-from model.aeroelastic.kinematics import COORDINATES, PITCH, Kinematics
 from model.aeroelastic.stability import blade_damping
-from model.aeroelastic.structure import MeanState
 from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.environment.wind import MeanWind, WindState
 from model.environment.wind_grid import WindGrid
+from model.structure.kinematics import COORDINATES, PITCH, Kinematics
+from model.structure.loads import MeanState
 from model.structure.turbine import structural_matrices
 
 MODES = ("tower_fa1",)

@@ -7,10 +7,10 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.aeroelastic.channels import matrix_channels
 from model.loads.channels import channel_response, linear_outputs
 from model.loads.sections import ExtraOutputs, with_extras
 from model.loads.statistics import statistics
+from model.structure.channels import matrix_channels
 from model.structure.frame import Frame
 from model.structure.turbine import mounted
 from model.timeseries.synthesis import synthesise

@@ -28,12 +28,12 @@ from fowtio.report.chart import BLUE, INK, SMALL, Axis, Chart, Curve, single_pan
 from fowtio.report.plot import save_figure
 from fowtio.study.load_cases import LoadCase, Operation
 from model.aeroelastic.aerodynamics import AerodynamicLoads
-from model.aeroelastic.kinematics import COORDINATES, DRIVETRAIN, GENERATOR, PITCH, YAW
-from model.aeroelastic.structure import LinearLoads, structural_loads
 from model.aeroelastic.turbine import AeroelasticTurbine
 from model.conventions import attitude_rate, euler_angles
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
+from model.structure.kinematics import COORDINATES, DRIVETRAIN, GENERATOR, PITCH, YAW
+from model.structure.loads import LinearLoads, structural_loads
 from model.structure.turbine import platform_matrices
 from model.system.response import solve
 

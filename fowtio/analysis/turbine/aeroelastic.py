@@ -12,11 +12,11 @@ from fowtio.study.case import ALL_DOFS
 from fowtio.study.load_cases import Operation
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aeroelastic.aerodynamics import Airflow
-from model.aeroelastic.kinematics import COORDINATES, Kinematics
-from model.aeroelastic.structure import MeanState
 from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.dynamics.settings import Settings
 from model.environment.wind import MeanWind
+from model.structure.kinematics import COORDINATES, Kinematics
+from model.structure.loads import MeanState
 
 WIND_FREQUENCIES = 2 * np.pi * np.geomspace(3e-4, 2.0, 400)
 """Of the turbulence [rad/s]; slower changes belong to the hourly mean wind speed."""

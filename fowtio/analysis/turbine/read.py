@@ -33,10 +33,10 @@ from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.study.case import ALL_DOFS, Study
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import spinning_inertia
-from model.aeroelastic.kinematics import ROTOR_DOFS
 from model.linearisation.rotor import FreeRotor
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
+from model.structure.kinematics import ROTOR_DOFS
 from model.structure.turbine import Drivetrain
 
 INERTIA_RTOL = 0.1  # it changes the frequency of the speed loop by 5 %

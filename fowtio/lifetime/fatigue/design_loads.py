@@ -12,10 +12,10 @@ from fowtio.lifetime.moorings.checks import design_tension, intact_factors
 from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.load_cases import LoadCase
-from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.loads.extremes import contributions, long_term_extreme, upcrossing_rate
 from model.loads.fatigue import wohler_exponents
 from model.loads.statistics import ESTIMATES
+from model.structure.kinematics import ROOT_CHANNELS
 
 EXTRAPOLATION_FACTOR = 1.25  # IEC 61400-1, 7.6.2
 

@@ -25,9 +25,9 @@ from fowtio.formats.series.record import (
 )
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.references import Reference
-from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.environment.sea import SeaState
 from model.loads.channels import ROTOR_CHANNELS
+from model.structure.kinematics import ROOT_CHANNELS
 from model.timeseries.measurement import Propagation, median_frequency
 
 ROTOR = {"RotSpeed": "rad/s", "BldPitch1": "rad", "RtAeroMxh": "N m", "GenTq": "N m"}

@@ -14,7 +14,7 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import NDArray
 
-from model.aeroelastic.kinematics import (
+from model.structure.kinematics import (
     ACCELERATIONS,
     BLADES,
     COORDINATES,

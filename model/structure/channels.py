@@ -8,7 +8,10 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
-from model.aeroelastic.kinematics import (
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
+from model.structure.frame import with_platform
+from model.structure.kinematics import (
     ACCELERATIONS,
     COORDINATES,
     ROOT_CHANNELS,
@@ -16,10 +19,7 @@ from model.aeroelastic.kinematics import (
     Kinematics,
     section_names,
 )
-from model.aeroelastic.structure import LinearLoads, MeanState, structural_loads
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import reindex
-from model.structure.frame import with_platform
+from model.structure.loads import LinearLoads, MeanState, structural_loads
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import TurbineMatrices, TurbineStructure
 
