@@ -58,7 +58,8 @@ from model.structure.contributions import (
 from model.structure.dampers import damper_contributions
 from model.structure.frame import with_platform
 from model.structure.locked import constrained_dofs, constraint_contribution
-from model.structure.turbine import TurbineMatrices, TurbineStructure, mounted, nacelle_motion
+from model.structure.matrices import nacelle_motion
+from model.structure.turbine import TurbineMatrices, TurbineStructure, mounted
 from model.system.assemble import (
     MeanPosition,
     Modes,

@@ -24,8 +24,9 @@ from model.conventions import weight_stiffness
 from model.design.floater import Floater, float_hull
 from model.design.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.structure.matrices import rotor_nacelle
 from model.structure.tower_fe import bending_modes, fit_polynomials, with_modes
-from model.structure.turbine import platform_matrices, rotor_nacelle
+from model.structure.turbine import platform_matrices
 
 COEFFICIENTS = ("quick", "bem")
 _MAX_HEEL = np.radians(10.0)

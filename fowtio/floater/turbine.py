@@ -25,7 +25,8 @@ from model.aero.performance import (
 from model.conventions import STANDARD_GRAVITY
 from model.design.floater import TurbineMass
 from model.linearisation.table import TurbineTable, turbine_at
-from model.structure.turbine import TurbineMatrices, TurbineStructure, rotor_nacelle
+from model.structure.matrices import rotor_nacelle
+from model.structure.turbine import TurbineMatrices, TurbineStructure
 
 _AIR_DENSITY = 1.225  # kg/m³
 MATRICES = "turbine.json"

@@ -41,6 +41,7 @@ from model.conventions import STANDARD_GRAVITY
 from model.describe import brief_repr
 from model.hydro.coefficients import infinite_added_mass
 from model.mooring.system import mooring_state
+from model.structure.matrices import rotor_nacelle
 from model.structure.tower import TOWER_MODES, polynomial
 from model.structure.tower_fe import (
     PolynomialFit,
@@ -50,7 +51,7 @@ from model.structure.tower_fe import (
     fit_polynomials,
     with_modes,
 )
-from model.structure.turbine import RigidBody, TurbineStructure, platform_matrices, rotor_nacelle
+from model.structure.turbine import RigidBody, TurbineStructure, platform_matrices
 
 _PARTS = ("always", "platform", "structure", "rigid rotor")  # of the account of inputs
 _MODES = {  # label, and name of the polynomial in ElastoDyn's tower file

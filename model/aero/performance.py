@@ -24,14 +24,10 @@ from numpy.typing import ArrayLike, NDArray
 from model.conventions import PLATFORM_DOFS, freeze, rotation, skew
 from model.dynamics.dofs import platform_rotation, reindex
 from model.environment.rotor_wind import rotor_sensitivity
+from model.structure.kinematics import RIGID_ROTOR_DOFS, upright_pose
+from model.structure.matrices import structural_matrices
 from model.structure.tower import TOWER_MODES, TowerModes, tower_modes
-from model.structure.turbine import (
-    ControlInputs,
-    TurbineMatrices,
-    TurbineStructure,
-    structural_matrices,
-    top_point_motion,
-)
+from model.structure.turbine import ControlInputs, TurbineMatrices, TurbineStructure
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -446,44 +442,21 @@ def spinning_inertia(structure: TurbineStructure) -> float:
     )
 
 
-def rotor_frame(
-    structure: TurbineStructure, modes: Sequence[str], deflection: ArrayLike
-) -> RotorFrame:
-    """Return position and motion of the hub, with the platform at rest.
-
-    Parameters
-    ----------
-    modes : (k,) sequence of str
-        Tower modes.
-    deflection : (k,) array
-        Of the tower [m].
-    """
-    shapes, deflection = tower_modes(structure.tower, modes), np.asarray(deflection, dtype=float)
-    turn = rotation(shapes.top_rotation @ deflection) @ structure.nacelle_axes
-    tilt, arm = structure.rotor.tilt, turn @ structure.rotor.apex
-    hub, motion = top_point_motion(structure.tower, shapes, deflection, arm)
-    return RotorFrame(
-        axis=turn @ [np.cos(tilt), 0.0, np.sin(tilt)], hub=hub, arm=arm, motion=motion
-    )
-
-
-def heeled_rotor_frame(
-    structure: TurbineStructure, dofs: tuple[str, ...], point: NDArray
-) -> RotorFrame:
-    """Return the `rotor_frame` in fixed axes, at an operating point (q,) of platform and tower.
+def rotor_frame(structure: TurbineStructure, dofs: Sequence[str], point: ArrayLike) -> RotorFrame:
+    """Return position and motion of the hub in fixed axes, at an operating point (q,) [m, rad].
 
     Degrees of freedom other than platform motions and tower modes do not move the hub.
     """
-    modes = tuple(dof for dof in dofs if dof in TOWER_MODES)
-    upright = rotor_frame(structure, modes, reindex(point, dofs, modes))
-    turn = rotation(reindex(point, dofs, PLATFORM_DOFS[3:]))
-    rigid = PLATFORM_DOFS + modes
-    motion = np.kron(np.eye(2), turn) @ upright.motion @ platform_rotation(rigid, turn).T
+    position = dict(zip(dofs, np.asarray(point), strict=True))
+    pose = upright_pose(structure, {mode: position.get(mode, 0.0) for mode in TOWER_MODES})
+    heel = rotation([position.get(dof, 0.0) for dof in PLATFORM_DOFS[3:]])
+    upright = pose.nacelle_motion(pose.apex[0], RIGID_ROTOR_DOFS)
+    motion = np.kron(np.eye(2), heel) @ upright @ platform_rotation(RIGID_ROTOR_DOFS, heel).T
     return RotorFrame(
-        axis=turn @ upright.axis,
-        hub=turn @ upright.hub,
-        arm=turn @ upright.arm,
-        motion=reindex(motion, rigid, dofs),
+        axis=heel @ pose.shaft[0, :, 0],
+        hub=heel @ pose.apex[0],
+        arm=heel @ (pose.apex - pose.top)[0],
+        motion=reindex(motion, RIGID_ROTOR_DOFS, tuple(dofs)),
     )
 
 
@@ -608,7 +581,7 @@ def operating_turbine(
         ).gradient_arm
     deflection = np.zeros(len(modes))
     # the deflection changes the matrices by its own slope, about 1e-2: four steps reach rounding
-    for _ in range(4):
+    for _ in range(4 if modes else 1):
         turbine = _at_operating_point(structure, modes, rotor, deflection, gradient_arm, collective)
         deflection = deflection + np.linalg.solve(turbine.stiffness[6:, 6:], turbine.force[6:])
     return turbine
@@ -619,7 +592,7 @@ def _at_operating_point(
 ) -> TurbineMatrices:
     """Return the matrices with the tower bent by `deflection` (k) [m]."""
     still = structural_matrices(structure, modes, deflection)
-    frame = rotor_frame(structure, modes, deflection)
+    frame = rotor_frame(structure, still.dofs, still.point)
     by_wind, by_rate = hub_sensitivity(
         frame, rotor, gradient_arm, structure.rotor.diameter / 2, collective=collective
     )

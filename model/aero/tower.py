@@ -13,10 +13,10 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
-from model.conventions import PLATFORM_DOFS, freeze
-from model.dynamics.dofs import reindex
-from model.structure.tower import TOWER_MODES, Tower, tower_modes
-from model.structure.turbine import TurbineMatrices, TurbineStructure, tower_node_motion
+from model.conventions import freeze
+from model.structure.kinematics import upright_pose
+from model.structure.tower import Tower
+from model.structure.turbine import TurbineMatrices, TurbineStructure
 
 _BAK_OFFSET = 0.1  # of the tower radius
 _LARGEST_DEFICIT = 0.5  # of the wind speed in the tower shadow, as in AeroDyn
@@ -114,10 +114,8 @@ def with_tower_drag(
     turbine: TurbineMatrices, structure: TurbineStructure, tower: TowerDrag, air_density: float
 ) -> TurbineMatrices:
     """Return the matrices of a rotor table with the drag of the tower in a uniform wind along x."""
-    modes = [d for d in turbine.dofs if d in TOWER_MODES]
-    deflection = turbine.point[[turbine.dofs.index(mode) for mode in modes]]
-    motion = tower_node_motion(tower_modes(structure.tower, modes), deflection)[1]
-    motion = reindex(motion, (*PLATFORM_DOFS, *modes), turbine.dofs, 2)
+    pose = upright_pose(structure, dict(zip(turbine.dofs, turbine.point, strict=True)))
+    motion = pose.tower_motion(turbine.dofs)
     factor = air_density / 2 * tower.areas(structure.tower)
     wind = np.tile([turbine.wind_speed, 0.0, 0.0], (len(factor), 1))
     mean, slope = cross_flow_drag(factor, wind, np.array([0.0, 0.0, 1.0]))

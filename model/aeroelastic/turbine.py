@@ -407,10 +407,7 @@ class AeroelasticTurbine:
     @cached_property
     def periodic(self) -> tuple[NDArray, NDArray]:
         """Orders (k,) and complex amplitudes (k, q + c) of the loads, by the azimuth of blade 1."""
-        rotor, weight = (
-            self.kinematics.structure.rotor,
-            blade_weight(self.state, self.state.pose)[1],
-        )
+        rotor, weight = (self.kinematics.structure.rotor, blade_weight(self.state, self.state.pose))
         orders = np.arange(1, _HARMONICS * rotor.blades + 1)
         phases = np.exp(2j * np.pi / rotor.blades * np.outer(orders, range(rotor.blades)))
         equal, amplitudes = (

@@ -9,15 +9,10 @@ import numpy as np
 from numpy.typing import NDArray
 from scipy.optimize import lsq_linear
 
-from model.conventions import rigid_mass
-from model.structure.tower import TOWER_MODES, Tower, tower_modes
-from model.structure.turbine import (
-    RigidBody,
-    Rotor,
-    TurbineStructure,
-    top_point_motion,
-    tower_node_motion,
-)
+from model.conventions import PLATFORM_DOFS, rigid_mass
+from model.structure.kinematics import upright_pose
+from model.structure.tower import TOWER_MODES, Tower
+from model.structure.turbine import RigidBody, Rotor, TurbineStructure
 
 MASSLESS = RigidBody(mass=0.0, centre=np.zeros(3), inertia=np.zeros((3, 3)))
 _PARABOLA = (1.0, 0.0, 0.0, 0.0, 0.0)  # fills the row of a mode that is no degree of freedom
@@ -90,10 +85,11 @@ def with_equivalent_masses(
     mass : (6 + k, 6 + k) array
         Of the upright turbine, in platform motions and k tower `modes` at a `deflection` (k,) [m].
     """
-    tower, shapes = structure.tower, tower_modes(structure.tower, modes)
-    nodes = tower_node_motion(shapes, deflection)[1]
-    top = top_point_motion(tower, shapes, deflection, np.zeros(3))[1]
-    x = (shapes.height - tower.base_height) / tower.length
+    tower, dofs = structure.tower, (*PLATFORM_DOFS, *modes)
+    pose = upright_pose(structure, dict(zip(modes, deflection, strict=True)))
+    nodes = pose.tower_motion(dofs)
+    top = pose.nacelle_motion(pose.top[0], dofs)
+    x = (pose.kinematics.modes.height - tower.base_height) / tower.length
     taper = np.einsum("pn,nki,nkj->pij", [1 - x, x], nodes, nodes) * tower.length / tower.nodes
     head = rigid_body_basis()
     scale = np.sqrt(np.outer(np.diag(mass), np.diag(mass)))

@@ -9,12 +9,7 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import NDArray
 
-from model.aero.performance import (
-    RotorDerivatives,
-    RotorFrame,
-    RotorPerformance,
-    heeled_rotor_frame,
-)
+from model.aero.performance import RotorDerivatives, RotorFrame, RotorPerformance, rotor_frame
 from model.conventions import PLATFORM_DOFS, skew
 from model.dynamics.dofs import reindex
 from model.linearisation.turbine import GENERATOR
@@ -54,7 +49,7 @@ class FreeRotor:
 
     @cached_property
     def _hub(self) -> RotorFrame:
-        return heeled_rotor_frame(self.structure, self._rigid.dofs, self._rigid.point)
+        return rotor_frame(self.structure, self._rigid.dofs, self._rigid.point)
 
     @cached_property
     def _shaft_row(self) -> NDArray:
@@ -114,7 +109,7 @@ class FreeRotor:
         """
         rotor = self.derivatives(torque_ratio)
         turbine, (by_pitch, by_torque) = self._without_generator()
-        hub = heeled_rotor_frame(self.structure, turbine.dofs, turbine.point)
+        hub = rotor_frame(self.structure, turbine.dofs, turbine.point)
         # A change of the thrust is spread over the blades as that of a gust is. They deflect and
         # change it in turn, which the closed loop has already included.
         flexible = ~np.isin(turbine.dofs, PLATFORM_DOFS + TOWER_MODES)

@@ -21,7 +21,7 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import NDArray
 
-from model.aero.performance import RotorFrame, heeled_rotor_frame
+from model.aero.performance import RotorFrame, rotor_frame
 from model.conventions import move_force, rotation, skew
 from model.linearisation.derivatives import SLOWEST_SUPPORT, Derivatives
 from model.linearisation.equivalent import rigid_body_basis
@@ -61,7 +61,7 @@ class Separation:
     @cached_property
     def hub(self) -> RotorFrame:
         """The position and motion of the hub."""
-        return heeled_rotor_frame(self.structure, self.files.dofs, self.files.point)
+        return rotor_frame(self.structure, self.files.dofs, self.files.point)
 
     @cached_property
     def to_base(self) -> NDArray:

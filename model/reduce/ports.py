@@ -26,7 +26,8 @@ from model.rotor.simulation import ControlledRotor
 from model.rotor.tangent import SIGNALS
 from model.structure.channels import TurbineChannels
 from model.structure.frame import Frame
-from model.structure.turbine import TurbineStructure, nacelle_motion, tower_bending, tower_motion
+from model.structure.matrices import nacelle_motion, tower_bending, tower_motion
+from model.structure.turbine import TurbineStructure
 from model.system.assemble import MeanPosition, System
 
 AXES = ("x", "y", "z", "xx", "yy", "zz")

@@ -241,7 +241,7 @@ def controlled_turbine(
         With `generator_azimuth` as the last degree of freedom.
     """
     turbine = operating_turbine(structure, modes, rotor, gradient_arm=gradient_arm)
-    frame = rotor_frame(structure, modes, turbine.point[6:])
+    frame = rotor_frame(structure, turbine.dofs, turbine.point)
     return _close_loop(
         turbine, frame, rotor, controller, spinning_inertia(structure), generator_inertia
     )

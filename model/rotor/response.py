@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.aero.performance import heeled_rotor_frame
+from model.aero.performance import rotor_frame
 from model.conventions import freeze
 from model.dynamics.dofs import reindex
 from model.environment.rotor_wind import rotor_sensitivity
@@ -208,7 +208,7 @@ def turbine_with_signals(
     """
     rotor, speed = structure.rotor, means[_SPEED]
     sampling = rotor_sensitivity(rotor.diameter, rotor.blades, speed, turbine.wind_speed)
-    hub = heeled_rotor_frame(structure, turbine.dofs, turbine.point)
+    hub = rotor_frame(structure, turbine.dofs, turbine.point)
     stiffness = turbine.stiffness.copy()
     stiffness[:, turbine.dofs.index("rotor_thrust")] -= hub.thrust_row
     stiffness[:, turbine.dofs.index("generator_torque")] -= torque_ratio * hub.torque_row

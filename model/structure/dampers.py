@@ -11,10 +11,9 @@ import numpy as np
 from model.conventions import PLATFORM_DOFS, freeze
 from model.dynamics.force import ConstantMatrices
 from model.structure.frame import Frame
-from model.structure.tower import TOWER_MODES
-from model.structure.turbine import TurbineStructure, nacelle_motion, tower_motion
-
-_RIGID = PLATFORM_DOFS + TOWER_MODES
+from model.structure.kinematics import RIGID_ROTOR_DOFS
+from model.structure.matrices import nacelle_motion, tower_motion
+from model.structure.turbine import TurbineStructure
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -78,7 +77,7 @@ def _contribution(
     damper: Damper, number: int, structure: TurbineStructure, frame: Frame
 ) -> ConstantMatrices:
     motion, gravity = _attachment_motion(damper, structure, frame), structure.gravity
-    rigid, free = len(_RIGID), len(damper.axis)
+    rigid, free = len(RIGID_ROTOR_DOFS), len(damper.axis)
     names = tuple(f"damper{number}_{'xyz'[int(np.argmax(axis))]}" for axis in damper.axis)
     mass, damping, stiffness = np.zeros((3, rigid + free, rigid + free))
     weight = damper.free_mass * gravity
@@ -93,7 +92,7 @@ def _contribution(
     return ConstantMatrices(
         name=f"damper {damper.name}",
         source="structural control",
-        dofs=_RIGID + names,
+        dofs=RIGID_ROTOR_DOFS + names,
         mass=mass,
         damping=damping,
         stiffness=stiffness,
@@ -105,8 +104,8 @@ def _contribution(
 def _attachment_motion(damper: Damper, structure: TurbineStructure, frame: Frame) -> np.ndarray:
     """Return translation and rotation (6, 10) of a damper support, in the axes of its part."""
     if damper.part == "nacelle":
-        return nacelle_motion(structure, frame, _RIGID, damper.position)
+        return nacelle_motion(structure, frame, RIGID_ROTOR_DOFS, damper.position)
     if damper.part == "platform":
-        return Frame(tuple(damper.position)).motion(PLATFORM_DOFS, _RIGID)
+        return Frame(tuple(damper.position)).motion(PLATFORM_DOFS, RIGID_ROTOR_DOFS)
     base = np.add(frame.position, [0.0, 0.0, structure.tower.base_height])
-    return tower_motion(structure.tower, frame, _RIGID, base + damper.position)
+    return tower_motion(structure.tower, frame, RIGID_ROTOR_DOFS, base + damper.position)

@@ -21,22 +21,26 @@ AIAA 2008-1300.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 from functools import cached_property
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import PLATFORM_DOFS, about_axis, attitude, rotation
+from model.conventions import PLATFORM_DOFS, about_axis, attitude, point_motion, rotation, skew
+from model.dynamics.dofs import reindex
+from model.frequencies import cached_by_grid
 from model.interpolation import interpolate
 from model.structure.blade import BLADE_DOFS, MBC_COMPONENTS, BladeModes
 from model.structure.tower import TOWER_MODES, TowerModes, polynomial, tower_modes
 from model.structure.turbine import TurbineStructure
 
+RIGID_ROTOR_DOFS = (*PLATFORM_DOFS, *TOWER_MODES)
+"""The DOFs of a turbine whose nacelle and rotor are one rigid body."""
 ROTOR_DOFS = ("nacelle_yaw", "drivetrain", *BLADE_DOFS)
 """The elastic DOFs above the tower."""
-COORDINATES = (*PLATFORM_DOFS, *TOWER_MODES, *ROTOR_DOFS, "generator_azimuth", "blade_pitch")
+COORDINATES = (*RIGID_ROTOR_DOFS, *ROTOR_DOFS, "generator_azimuth", "blade_pitch")
 TOWER, YAW, DRIVETRAIN, BLADES, GENERATOR, PITCH = slice(6, 10), 10, 11, slice(12, 21), 21, 22
 ROOT_CHANNELS = ("RootMxb1", "RootMyb1")
 ROOT_ROWS = tuple(f"{name} {part}" for name in ROOT_CHANNELS for part in MBC_COMPONENTS)
@@ -44,6 +48,8 @@ THRUST_ROW, TORQUE_ROW = "thrust", "torque"
 ACCELERATIONS = ("NcIMUTAxs", "NcIMUTAys", "NcIMUTAzs")
 _COMPONENTS = ("Fx", "Fy", "Fz", "Mx", "My", "Mz")
 _ROOTS, _HUB = slice(PITCH, PITCH + 6), slice(PITCH + 6, PITCH + 8)
+YAW_BEARING = range(PITCH + 17, PITCH + 23)
+"""The rows of the six loads of the yaw bearing."""
 _UP = np.array([0.0, 0.0, 1.0])
 
 
@@ -149,6 +155,7 @@ class Kinematics:
             mixing.T @ interpolate(height, nodes, known) @ mixing,
         )
 
+    @cached_by_grid
     def blade_modes(self, radius: NDArray) -> BladeModes:
         """Return the modes at distances (n,) from the apex [m]; zero for rigid blades."""
         blade = self.structure.blade
@@ -171,8 +178,8 @@ class Pose:
 
     Attributes
     ----------
-    origin, base, top, apex : (b, 3) array
-        Positions of the platform's origin, tower base, tower top and the rotor apex [m].
+    origin, base, top, apex, hub : (b, 3) array
+        Positions of the platform's origin, tower base, tower top, rotor apex and hub mass [m].
     platform, nacelle, shaft : (b, 3, 3) array
         Their axes as columns.
     tower : (b, n, 3) array
@@ -196,12 +203,18 @@ class Pose:
         self.nacelle = axes[:, 1] @ about_axis(yaw, 2)
         self.shaft = self.nacelle @ about_axis(-rotor.tilt, 1)
         self.apex = self.on_nacelle(rotor.apex)
+        self.hub = self.apex + rotor.hub_offset * self.shaft[..., 0]
         self.azimuth = kinematics.azimuth + coordinates[:, [GENERATOR, DRIVETRAIN]].sum(1)[:, None]
         self.coned = self.shaft[:, None] @ about_axis(self.azimuth, 0) @ about_axis(rotor.cone, 1)
         self.pitched = self.coned @ about_axis(-coordinates[:, PITCH, None], 2)
         self.mbc = np.stack([self.azimuth**0, np.cos(self.azimuth), np.sin(self.azimuth)], axis=-1)
         self.deflection = self.mbc @ coordinates[:, BLADES].reshape(-1, 3, 3).swapaxes(1, 2)
         self._virtual_displacements(points[:, count:], axes, translation, turn[:, 1])
+
+    @property  # if it were cached, pose and points would keep their arrays in a reference cycle
+    def blade(self) -> BladePoints:
+        """The mass points of the blade."""
+        return BladePoints(self, self.kinematics.structure.rotor.node_radius)
 
     def on_nacelle(self, position: ArrayLike) -> NDArray:
         """Return the positions (b, 3) of a point (3,) in nacelle axes from the tower top [m]."""
@@ -239,6 +252,7 @@ class Pose:
         self.tower_rows[:, :, TOWER] = translation[:, :count].swapaxes(2, 3)
         step = kinematics.structure.tower.length / count
         above = np.clip((kinematics.modes.height[:, None] - kinematics.heights) / step + 0.5, 0, 1)
+        above[:, 1] = 0.0  # nothing of the tower lies above the yaw bearing, in spite of rounding
         self.tower_rows[:, :, -sections.shape[1] :] *= above.repeat(6, axis=1)[..., None]
         turn = top_turn.swapaxes(1, 2)
         shift = translation[:, count + 1].swapaxes(1, 2) + np.cross(self.top[:, None], turn)
@@ -254,9 +268,38 @@ class Pose:
         wrench = np.concatenate(np.broadcast_arrays(force, np.cross(position, force)), axis=-1)
         return (self.nacelle_rows @ wrench[..., None])[..., 0]
 
+    def nacelle_motion(self, position: NDArray, dofs: Sequence[str]) -> NDArray:
+        """Return translation and rotation (6, q) of the nacelle at a position (3,), for b = 1.
+
+        Only the `RIGID_ROTOR_DOFS` among the q DOFs move it.
+        """
+        twists = self.nacelle_rows[0, : len(RIGID_ROTOR_DOFS)].T
+        motion = np.vstack([point_motion(position) @ twists, twists[3:]])
+        return reindex(motion, RIGID_ROTOR_DOFS, tuple(dofs))
+
+    def tower_motion(self, dofs: Sequence[str]) -> NDArray:
+        """Return the translations (n, 3, q) of the tower nodes per unit of q DOFs, for b = 1."""
+        return reindex(self.tower_rows[0].swapaxes(1, 2), self.kinematics.rows, tuple(dofs))
+
     def tower_loads(self, force: NDArray) -> NDArray:
         """Return the rows (b, p) of forces (b, n, 3) on the tower nodes."""
         return (self.tower_rows @ force[..., None])[..., 0].sum(axis=1)
+
+
+def upright_pose(
+    structure: TurbineStructure, position: Mapping[str, float], azimuth: float = 0.0
+) -> Pose:
+    """Return the pose of a turbine at rest in its own frame, with blade 1 at an azimuth [rad].
+
+    The `position` gives the deflections and the blade pitch by name; missing ones are zero. Its
+    platform motions and its rotations about the shaft are ignored.
+    """
+    count = max(structure.rotor.blades, 1)
+    azimuths = azimuth + 2 * np.pi * np.arange(count) / count
+    centred = replace(structure, reference_point=np.zeros(3))
+    coordinates = np.array([position.get(name, 0.0) for name in COORDINATES])
+    coordinates[[*range(6), DRIVETRAIN, GENERATOR]] = 0.0
+    return Pose(Kinematics(centred, (), 0.0, azimuths), coordinates[None])
 
 
 class BladePoints:
@@ -276,7 +319,8 @@ class BladePoints:
     """
 
     def __init__(self, pose: Pose, radius: NDArray, prebend: NDArray | float = 0.0):
-        self.pose, self.modes = pose, pose.kinematics.blade_modes(radius)
+        self.pose = pose
+        self.modes = pose.kinematics.blade_modes(radius)
         shape, self.slope, self._sinking = (
             np.tensordot(pose.deflection, values, (2, 2))
             for values in (self.modes.shape, self.modes.slope, self.modes.shortening)
@@ -287,6 +331,19 @@ class BladePoints:
             out = self.slope[..., :1]
             local += self._prebend * np.concatenate([[1.0, 0.0] - out * self.slope / 2, -out], -1)
         self.position = pose.apex[:, None, None] + local @ pose.pitched.swapaxes(2, 3)
+
+    def motion(self, velocities: NDArray) -> NDArray:
+        """Return the translations (c, a, n, 3) in sums (c, p) of the virtual displacements.
+
+        This holds for b = 1 and points without a prebend.
+        """
+        pose = self.pose
+        twists = (velocities @ pose.rotor_rows[0])[:, None]
+        rigid = twists[..., None, :3] - self.position @ skew(twists[..., 3:])
+        modal = pose.mbc @ velocities[:, BLADES].reshape(-1, 3, 3).swapaxes(1, 2)
+        across = np.tensordot(modal, self.modes.shape, (2, 2))
+        along = -self._sinking @ modal[..., None]
+        return rigid + np.concatenate([across, along], axis=-1) @ pose.pitched.swapaxes(2, 3)
 
     def loads(self, force: NDArray) -> NDArray:
         """Return the rows (b, a, p) of forces (b, a, n, 3), as if each acted on all blades."""

@@ -2,18 +2,19 @@
 
 With the coordinates x and the azimuth ψ = Ω t, a point at r(x, ψ) has the acceleration
 J x'' + 2 Ω J_ψ x' + Ω² r_ψψ to first order, where J = ∂r/∂x. Mass, gyroscopic, centrifugal and
-gravitational terms are the virtual work of these accelerations and of gravity. Derivatives by the
-coordinates are central differences of `Pose`, and those by the azimuth are spectral.
+gravitational terms are the virtual work of these accelerations and of gravity. The stiffness is a
+central difference of `Pose`, and derivatives by the azimuth are spectral.
 """
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
 
+from model.conventions import attitude_rate, point_motion, rotation, rotation_rate
 from model.structure.kinematics import (
     ACCELERATIONS,
     BLADES,
@@ -25,12 +26,15 @@ from model.structure.kinematics import (
     TORQUE_ROW,
     TOWER,
     YAW,
-    BladePoints,
+    YAW_BEARING,
     Kinematics,
     Pose,
 )
+from model.structure.matrices import mass_matrix
 
 _STEP = 1e-4  # m or rad; truncation and rounding errors are both about 1e-8
+# The derivative of collective + cosine cos ψ + sine sin ψ by the azimuth ψ, in the same three parts
+_BY_AZIMUTH = np.array([[0.0, 0.0, 0.0], [0.0, 0.0, 1.0], [0.0, -1.0, 0.0]])
 
 
 @dataclass(frozen=True, eq=False)
@@ -54,6 +58,23 @@ class MeanState:
         """Indices of the c coordinates that can vary."""
         varying = (*COORDINATES[:6], *self.kinematics.dofs, *COORDINATES[GENERATOR:])
         return [k for k, name in enumerate(COORDINATES) if name in varying]
+
+    @cached_property
+    def velocities(self) -> NDArray:
+        """The motion per unit rate of each coordinate, as a sum (c, p) of virtual displacements."""
+        kinematics, position = self.kinematics, self.coordinates
+        velocities = np.eye(len(COORDINATES), len(kinematics.rows))
+        velocities[PITCH] = 0.0  # the inertia loads of the pitching blade are neglected
+        velocities[3:6, 3:6] = attitude_rate(position[3:6]).T
+        # Multi-blade coordinates stay fixed in space, so a blade that turns changes its deflection.
+        bending = np.kron(np.eye(3), _BY_AZIMUTH) @ position[BLADES]
+        velocities[[DRIVETRAIN, GENERATOR], BLADES] = bending
+        # The rotations of the tower top do not commute, which the rows of the modes neglect.
+        slope = kinematics.tower_points[2][kinematics.structure.tower.nodes + 1]
+        angle = slope @ position[TOWER]
+        twist = rotation(angle).T @ (rotation_rate(angle) - np.eye(3)) @ slope
+        velocities[TOWER, YAW_BEARING[3:]] = twist.T
+        return velocities[self.columns]
 
     @cached_property
     def pose(self) -> Pose:
@@ -102,86 +123,69 @@ class LinearLoads:
 
 def structural_loads(state: MeanState) -> LinearLoads:
     """Return all loads of the structure without air. The acceleration rows are those of the IMU."""
-    total = _blades(state) + _tower_and_nacelle(state) + _rotary_inertia(state) + _springs(state)
-    rows, position = state.kinematics.rows, state.kinematics.structure.accelerometer
-    total = total.combined(np.diag(~np.isin(rows, (THRUST_ROW, TORQUE_ROW))))
-    mass, motion = total.mass.copy(), state.slope(state.varied.on_nacelle(position))
-    mass[np.isin(rows, ACCELERATIONS)] = -state.widened(motion @ state.pose.shaft[0])
-    return replace(total, mass=mass)
+    kinematics = state.kinematics
+    elastic, viscous = _springs(kinematics, state.rotor_speed)
+    loads = LinearLoads(
+        force=_steady_loads(state, state.pose)[0] - elastic @ state.coordinates,
+        mass=_mass(state),
+        damping=viscous + _gyroscopic(state),
+        stiffness=elastic - state.widened(state.slope(_steady_loads(state, state.varied))),
+    )
+    aerodynamic = np.isin(kinematics.rows, (THRUST_ROW, TORQUE_ROW))
+    return loads.combined(np.diag(~aerodynamic))
 
 
-def blade_weight(state: MeanState, pose: Pose) -> tuple[BladePoints, NDArray]:
-    """Return the mass points of the blade, and the rows (b, a, p) of gravity and rotation."""
+def blade_weight(state: MeanState, pose: Pose) -> NDArray:
+    """Return the rows (b, a, p) of the weight and the centrifugal forces of the blades."""
     kinematics, rotor = state.kinematics, state.kinematics.structure.rotor
-    points = BladePoints(pose, rotor.node_radius)
+    points = pose.blade
     acceleration = np.zeros_like(points.position)
     if state.rotor_speed:
         acceleration += state.rotor_speed**2 * kinematics.by_azimuth(
             kinematics.by_azimuth(points.position)
         )
     acceleration[..., 2] += kinematics.structure.gravity
-    return points, points.loads(-rotor.node_mass[:, None] * acceleration)
+    return points.loads(-rotor.node_mass[:, None] * acceleration)
 
 
-def _blades(state: MeanState) -> LinearLoads:
-    points, steady = blade_weight(state, state.pose)
-    moved, varied = blade_weight(state, state.varied)
-    momentum = state.kinematics.structure.rotor.node_mass[:, None] * state.slope(moved.position)
-    coriolis = 2 * state.rotor_speed * state.kinematics.by_azimuth(momentum)
-    return LinearLoads(
-        force=steady[0].mean(axis=0),
-        mass=state.widened(points.loads(momentum).mean(axis=1)),
-        damping=state.widened(points.loads(coriolis).mean(axis=1)),
-        stiffness=-state.widened(state.slope(varied.mean(axis=1))),
-    )
-
-
-def _tower_and_nacelle(state: MeanState) -> LinearLoads:
-    """Return the loads of the point masses of tower, nacelle and hub."""
-    structure, pose, varied = state.kinematics.structure, state.pose, state.varied
-    rotor, nodes = structure.rotor, state.kinematics.modes.mass[:, None]
-    hub = rotor.apex + rotor.hub_offset * np.array([np.cos(rotor.tilt), 0.0, np.sin(rotor.tilt)])
-    bodies = (structure.nacelle.mass, structure.nacelle.centre), (rotor.hub_mass, hub)
+def _steady_loads(state: MeanState, pose: Pose) -> NDArray:
+    """Return the rows (b, p) of the weight of all parts and of the centrifugal forces."""
+    structure = state.kinematics.structure
     gravity = np.array([[0.0, 0.0, -structure.gravity]])
-
-    def weight(at: Pose) -> NDArray:
-        above = sum(at.nacelle_loads(at.on_nacelle(centre), m * gravity) for m, centre in bodies)
-        return above + at.tower_loads(nodes * gravity)
-
-    mass = pose.tower_loads(nodes * state.slope(varied.tower))
-    for m, centre in bodies:
-        motion = state.slope(varied.on_nacelle(centre))
-        mass = mass + pose.nacelle_loads(pose.on_nacelle(centre), m * motion)
-    return LinearLoads(
-        force=weight(pose)[0],
-        mass=state.widened(mass),
-        damping=state.widened(0 * mass),
-        stiffness=-state.widened(state.slope(weight(varied))),
+    nacelle = pose.on_nacelle(structure.nacelle.centre)
+    return (
+        blade_weight(state, pose).mean(axis=1)
+        + pose.nacelle_loads(pose.hub, structure.rotor.hub_mass * gravity)
+        + pose.nacelle_loads(nacelle, structure.nacelle.mass * gravity)
+        + pose.tower_loads(state.kinematics.modes.mass[:, None] * gravity)
     )
 
 
-def _rotary_inertia(state: MeanState) -> LinearLoads:
-    """Return the loads of the inertia of the nacelle, and of hub and generator about the shaft."""
-    structure, pose = state.kinematics.structure, state.pose
-    axes, shaft, drivetrain = pose.nacelle[0], pose.shaft[0, :, 0], structure.drivetrain
-    turn = state.widened((state.slope(state.varied.nacelle) @ axes.T)[:, [2, 0, 1], [1, 2, 0]])
-    rows, unit = pose.nacelle_rows[0, :, 3:], np.eye(len(COORDINATES))
-    mass = rows @ axes @ structure.nacelle.inertia @ axes.T @ turn
-    damping = np.zeros_like(mass)
-    for inertia, spin in (
-        (structure.rotor.hub_inertia, unit[GENERATOR] + unit[DRIVETRAIN]),
-        (drivetrain.generator_inertia, drivetrain.gear_ratio * unit[GENERATOR]),
-    ):
-        virtual = rows @ shaft + np.pad(spin[:PITCH], (0, len(rows) - PITCH))
-        mass += inertia * np.outer(virtual, shaft @ turn + spin)
-        momentum = inertia * spin[GENERATOR] * state.rotor_speed * shaft
-        damping += rows @ np.cross(turn, momentum, axis=0)
-    return LinearLoads(force=np.zeros(len(rows)), mass=mass, damping=damping, stiffness=0 * mass)
+def _mass(state: MeanState) -> NDArray:
+    """Return the inertia loads (p, 23), with the accelerations of the IMU in their rows."""
+    kinematics, pose = state.kinematics, state.pose
+    mass = mass_matrix(pose, state.velocities)
+    sensor = pose.on_nacelle(kinematics.structure.accelerometer)[0]
+    motion = point_motion(sensor) @ (state.velocities @ pose.nacelle_rows[0]).T
+    mass[np.isin(kinematics.rows, ACCELERATIONS)] = -pose.shaft[0].T @ motion
+    return state.widened(mass.T)
 
 
-def _springs(state: MeanState) -> LinearLoads:
-    """Return the elastic loads and the structural damping."""
-    kinematics, structure = state.kinematics, state.kinematics.structure
+def _gyroscopic(state: MeanState) -> NDArray:
+    """Return the damping (p, 23) by Coriolis forces, and by the spin of hub and generator."""
+    kinematics, pose = state.kinematics, state.pose
+    rotor, drivetrain = kinematics.structure.rotor, kinematics.structure.drivetrain
+    blade = pose.blade
+    coriolis = 2 * rotor.node_mass[:, None] * kinematics.by_azimuth(blade.motion(state.velocities))
+    inertia = rotor.hub_inertia + drivetrain.gear_ratio * drivetrain.generator_inertia
+    turn = pose.nacelle_rows[0, :, 3:]
+    spinning = np.cross(state.velocities @ turn, inertia * pose.shaft[0, :, 0]) @ turn.T
+    return state.rotor_speed * state.widened(blade.loads(coriolis).mean(axis=1) + spinning)
+
+
+def _springs(kinematics: Kinematics, rotor_speed: float) -> tuple[NDArray, NDArray]:
+    """Return the elastic stiffness and the structural damping (p, 23)."""
+    structure = kinematics.structure
     rotor, mixing = structure.rotor, kinematics.tower_axes[1]
     stiffness, damping = np.zeros((2, len(kinematics.rows), len(COORDINATES)))
     stiffness[TOWER, TOWER] = mixing.T @ kinematics.modes.stiffness @ mixing
@@ -193,8 +197,8 @@ def _springs(state: MeanState) -> LinearLoads:
             rotor.node_radius[:-1], rotor.node_mass[:-1]
         )
         weights = rotor.blades * np.diag([1.0, 0.5, 0.5])
-        rate = state.rotor_speed * np.array([[0.0, 0.0, 0.0], [0.0, 0.0, 1.0], [0.0, -1.0, 0.0]])
+        # A steady cyclic deflection is a vibration of the blade, which its damping resists.
+        rate = rotor_speed * _BY_AZIMUTH
         stiffness[BLADES, BLADES] = np.kron(elastic, weights) + np.kron(viscous, weights @ rate)
         damping[BLADES, BLADES] = np.kron(viscous, weights)
-    force = -stiffness @ state.coordinates
-    return LinearLoads(force=force, mass=0 * damping, damping=damping, stiffness=stiffness)
+    return stiffness, damping

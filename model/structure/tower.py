@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -94,10 +93,6 @@ class TowerModes:
         Above still water [m].
     mass : (n,) array
         Of the elements [kg].
-    shape, slope : (n, k) array
-        [-], [1/m]
-    top_slope : (k,) array
-        [1/m]
     stiffness, damping : (k, k) array
         Elastic stiffness [N/m] and structural damping [N s/m].
     shortening : (n, k, k) array
@@ -109,38 +104,10 @@ class TowerModes:
     names: tuple[str, ...]
     height: NDArray
     mass: NDArray
-    shape: NDArray
-    slope: NDArray
-    top_slope: NDArray
     stiffness: NDArray
     damping: NDArray
     shortening: NDArray
     top_shortening: NDArray
-
-    @cached_property
-    def fore_aft(self) -> NDArray:
-        """Whether each mode (k) is fore-aft, not side-side."""
-        return np.array([name.startswith("tower_fa") for name in self.names], dtype=bool)
-
-    @cached_property
-    def top_rotation(self) -> NDArray:
-        """Rotation (3, k) of the tower top per unit of each mode [rad/m]."""
-        turn = np.zeros((3, len(self.names)))
-        turn[1, self.fore_aft] = self.top_slope[self.fore_aft]
-        turn[0, ~self.fore_aft] = -self.top_slope[~self.fore_aft]
-        return turn
-
-    def top_translation(self, deflection: NDArray) -> NDArray:
-        """Return the top translation (3, k) per unit of each mode at a deflection (k) [m]."""
-        sinking = -self.top_shortening @ deflection
-        return np.stack([1.0 * self.fore_aft, 1.0 * ~self.fore_aft, sinking])
-
-    def top_displacement(self, deflection: NDArray) -> NDArray:
-        """Return the displacement (3) [m] of the tower top at a deflection (k) [m]."""
-        sinking = -deflection @ self.top_shortening @ deflection / 2
-        return np.array(
-            [deflection[self.fore_aft].sum(), deflection[~self.fore_aft].sum(), sinking]
-        )
 
 
 def polynomial(coefficients: ArrayLike, x: ArrayLike, derivative: int = 0) -> NDArray:
@@ -208,30 +175,8 @@ def tower_modes(tower: Tower, names: Sequence[str]) -> TowerModes:
         names=tuple(names),
         height=tower.base_height + x * length,
         mass=mass,
-        shape=shape,
-        slope=slope,
-        top_slope=polynomial(coefficients, np.ones(1), 1)[0] / length,
         stiffness=stiffness,
         damping=stiffness * (2 * tower.damping_ratio[index] / alone),
         shortening=total - slopes / 2,
         top_shortening=total[-1],
     )
-
-
-def top_position(tower: Tower, names: Sequence[str], deflection: ArrayLike) -> NDArray:
-    """Return the position of the tower top.
-
-    Parameters
-    ----------
-    names : sequence of str
-        Tower degrees of freedom.
-    deflection : (k,) array
-        Deflection of each [m].
-
-    Returns
-    -------
-    (3,) array
-        [m]
-    """
-    displacement = tower_modes(tower, names).top_displacement(np.asarray(deflection, dtype=float))
-    return displacement + [0.0, 0.0, tower.top_height]

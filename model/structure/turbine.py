@@ -1,4 +1,4 @@
-"""Structural matrices of turbine and tower in platform motions and tower modes."""
+"""The structural data of a turbine, and its equations as constant matrices."""
 
 from __future__ import annotations
 
@@ -13,19 +13,15 @@ from model.conventions import (
     attitude,
     attitude_rate,
     freeze,
-    move_force,
-    point_motion,
     rigid_mass,
-    rotation,
-    turn_about_z,
     weight_stiffness,
 )
 from model.describe import brief_repr
 from model.dynamics.dofs import reindex
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
 from model.structure.blade import BLADE_DOFS, Blade
-from model.structure.frame import Frame, with_platform
-from model.structure.tower import TOWER_MODES, Tower, TowerModes, polynomial, tower_modes
+from model.structure.frame import Frame
+from model.structure.tower import Tower
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -201,11 +197,6 @@ class TurbineStructure:
         nodes = self.rotor.node_radius  # the midpoints of equal elements, and the tip
         return float(max(nodes[0] - np.diff(nodes[-2:]).sum(), 0.0))
 
-    @property
-    def nacelle_axes(self) -> NDArray:
-        """Axes of the nacelle as columns (3, 3) in those of the tower top."""
-        return turn_about_z(self.yaw)[:3, :3]
-
 
 @dataclass(frozen=True, eq=False)
 class ControlInputs:
@@ -353,61 +344,6 @@ def padded(turbine: TurbineMatrices, dofs: Sequence[str], point: ArrayLike) -> T
     return replace(extended, point=np.append(turbine.point, point))
 
 
-def gradient_forces(structure: TurbineStructure, turbine: TurbineMatrices, arm: float) -> NDArray:
-    """Return the generalised forces of the gradients of the wind over the rotor.
-
-    A blade element at radius r and azimuth psi lies r cos(psi) above the hub. Its thrust makes a
-    tilt moment and, in the same way, a yaw moment. Its tangential force makes a force in the rotor
-    plane, which is half the torque of a unit wind.
-
-    Parameters
-    ----------
-    arm : float
-        Moment of a unit gradient over the thrust of a unit wind [m²].
-
-    Returns
-    -------
-    (2, q) array
-        Per (m/s)/m of the vertical and the lateral gradient.
-    """
-    tilt = structure.rotor.tilt
-    shaft = np.array([np.cos(tilt), 0.0, np.sin(tilt)])
-    across = np.cross(shaft, [[-np.sin(tilt), 0.0, np.cos(tilt)], [0.0, 1.0, 0.0]])
-    load = reindex(turbine.wind_force, turbine.dofs, PLATFORM_DOFS)
-    hub = structure.rotor.apex + [0.0, 0.0, structure.tower.top_height]
-    thrust = load[0] / shaft[0]
-    torque = shaft @ move_force(load, hub)[3:] if "roll" in turbine.dofs else 0.0
-    on_hub = np.hstack([torque / 2 * across, -thrust * arm * across])
-    return on_hub @ tower_top_motion(structure, turbine.dofs, structure.rotor.apex)
-
-
-def rotor_nacelle(structure: TurbineStructure) -> RigidBody:
-    """Return nacelle, hub and rigid blades as one body from the tower top.
-
-    It does not depend on the azimuth for three and more blades.
-    """
-    rotor = structure.rotor
-    axis = np.array([np.cos(rotor.tilt), 0.0, np.sin(rotor.tilt)])
-    lateral = np.array([0.0, 1.0, 0.0])
-    upward = np.cross(axis, lateral)
-    azimuth = 2 * np.pi * np.arange(rotor.blades) / max(rotor.blades, 1)
-    radial = np.cos(azimuth)[:, None] * upward + np.sin(azimuth)[:, None] * lateral
-    blade_axis = np.cos(rotor.cone) * radial + np.sin(rotor.cone) * axis
-    nodes = rotor.apex + blade_axis[:, None, :] * rotor.node_radius[:, None]
-    masses = np.concatenate(
-        [np.tile(rotor.node_mass, rotor.blades), [rotor.hub_mass, structure.nacelle.mass]]
-    )
-    hub = rotor.apex + rotor.hub_offset * axis
-    positions = np.vstack([nodes.reshape(-1, 3), hub, structure.nacelle.centre])
-    total = masses.sum()
-    centre = masses @ positions / total if total > 0 else np.zeros(3)
-    r = positions - centre
-    points = np.einsum("n,nk,nk->", masses, r, r) * np.eye(3) - (masses * r.T) @ r
-    spinning = rotor.hub_inertia * np.outer(axis, axis)
-    inertia, turn = points + spinning + structure.nacelle.inertia, structure.nacelle_axes
-    return RigidBody(mass=total, centre=turn @ centre, inertia=turn @ inertia @ turn.T)
-
-
 def platform_matrices(
     platform: RigidBody, gravity: float, angles: ArrayLike = (0.0, 0.0, 0.0)
 ) -> tuple[NDArray, NDArray, NDArray]:
@@ -418,122 +354,6 @@ def platform_matrices(
     mass = rigid_mass(platform.mass, centre, turn @ platform.inertia @ turn.T)
     stiffness = weight_stiffness(platform.mass, centre, gravity)
     return mass @ rate, stiffness @ rate, np.concatenate([weight, np.cross(centre, weight)])
-
-
-def structural_matrices(
-    structure: TurbineStructure,
-    modes: Sequence[str] = ("tower_fa1",),
-    deflection: ArrayLike | None = None,
-) -> TurbineMatrices:
-    """Return the matrices of the parked turbine from its structure.
-
-    Mass, structural damping, elastic stiffness and gravity. Gravity enters by the second
-    derivatives of the potential: weight times the height lost by rotation, deflection and the
-    shortening of the bent axis. Blades are rigid.
-
-    Parameters
-    ----------
-    modes : (k,) sequence of str
-        Tower modes beside the six platform motions.
-    deflection : (k,) array, optional
-        Of the tower, where the matrices hold [m]. The default is the static deflection under its
-        own weight.
-
-    References
-    ----------
-    J. M. Jonkman, NREL/TP-500-41958, 2007, section 2 (Kane's equations).
-    """
-    shapes = tower_modes(structure.tower, tuple(modes))
-    if deflection is not None:
-        return _at_deflection(structure, shapes, np.asarray(deflection, dtype=float))
-    straight = _at_deflection(structure, shapes, np.zeros(len(shapes.names)))
-    static = np.linalg.solve(straight.stiffness[6:, 6:], straight.force[6:])
-    return _at_deflection(structure, shapes, static)
-
-
-def top_point_motion(
-    tower: Tower, shapes: TowerModes, deflection: NDArray, arm: ArrayLike
-) -> tuple[NDArray, NDArray]:
-    """Return position and motion of a point that is fixed to the bent tower top.
-
-    Parameters
-    ----------
-    shapes : TowerModes
-        Of that tower, k modes.
-    deflection : (k,) array
-        [m]
-    arm : (3,) array
-        From the tower top, turned with it [m].
-
-    Returns
-    -------
-    position : (3,) array
-        In the turbine's frame [m].
-    motion : (6, 6 + k) array
-        Translation and rotation per unit of each platform motion and mode.
-    """
-    position = arm + shapes.top_displacement(deflection) + [0.0, 0.0, tower.top_height]
-    turning = np.cross(shapes.top_rotation, np.reshape(arm, (3, 1)), axis=0)
-    translation = [point_motion(position), shapes.top_translation(deflection) + turning]
-    motion = np.vstack(
-        [np.hstack(translation), np.hstack([np.zeros((3, 3)), np.eye(3), shapes.top_rotation])]
-    )
-    return position, motion
-
-
-def tower_top_motion(
-    structure: TurbineStructure, dofs: Sequence[str], position: ArrayLike
-) -> NDArray:
-    """Return the motion of a point that is fixed to the top of the straight tower.
-
-    Parameters
-    ----------
-    dofs : (q,) sequence of str
-        Degrees of freedom. Those that are neither platform motions nor tower modes do not move it.
-    position : (3,) array
-        From the tower top [m].
-
-    Returns
-    -------
-    (6, q) array
-        Translation and rotation per unit of each degree of freedom.
-    """
-    modes = tuple(d for d in dofs if d in TOWER_MODES)
-    shapes, known = tower_modes(structure.tower, modes), PLATFORM_DOFS + modes
-    motion = top_point_motion(structure.tower, shapes, np.zeros(len(modes)), position)[1]
-    rigid = [k for k, d in enumerate(dofs) if d in known]
-    out = np.zeros((6, len(dofs)))
-    out[:, rigid] = motion[:, [known.index(dofs[k]) for k in rigid]]
-    return out
-
-
-def nacelle_motion(
-    structure: TurbineStructure, frame: Frame, dofs: Sequence[str], position: ArrayLike
-) -> NDArray:
-    """Return the motion (6, q) of a point (3,) of the nacelle of a mounted turbine.
-
-    The point is measured from the tower top. Point and motion are in the axes of the nacelle.
-    """
-    own, axes = with_platform(dofs), turn_about_z(structure.yaw)
-    motion = tower_top_motion(structure, own, axes[:3, :3] @ position)
-    return axes.T @ motion @ frame.motion(own, dofs)
-
-
-def tower_bending(tower: Tower, frame: Frame, dofs: Sequence[str], heights: ArrayLike) -> NDArray:
-    """Return elastic translations and rotations (n, 6, q) in platform axes at heights (n,) [m]."""
-    x = np.clip((np.asarray(heights, dtype=float) - tower.base_height) / tower.length, 0.0, 1.0)
-    shape, slope = polynomial(tower.modes, x), polynomial(tower.modes, x, 1) / tower.length
-    shape[x == 1] = 1.0  # the coefficients of a file sum to 1 only within their rounding
-    along = frame.axes[:, [int(mode.startswith("tower_ss")) for mode in TOWER_MODES]]
-    about = np.cross([0.0, 0.0, 1.0], along, axis=0)
-    motion = np.concatenate([along * shape[:, None], about * slope[:, None]], axis=1)
-    return reindex(motion, TOWER_MODES, tuple(dofs))
-
-
-def tower_motion(tower: Tower, frame: Frame, dofs: Sequence[str], position: NDArray) -> NDArray:
-    """Return the motion (6, q) of a point (3,) on the tower, both in the platform's frame."""
-    rigid = Frame(tuple(position)).motion(PLATFORM_DOFS, dofs)
-    return rigid + tower_bending(tower, frame, dofs, position[2:])[0]
 
 
 def condense(turbine: TurbineMatrices, keep: Sequence[str]) -> TurbineMatrices:
@@ -574,64 +394,3 @@ def condense(turbine: TurbineMatrices, keep: Sequence[str]) -> TurbineMatrices:
         controls=turbine.controls and turbine.controls.transformed(left.T),
         source=f"{turbine.source}, {len(other)} degrees of freedom condensed",
     )
-
-
-def _at_deflection(
-    structure: TurbineStructure, shapes: TowerModes, deflection: NDArray
-) -> TurbineMatrices:
-    """Return the matrices with the tower bent by `deflection` (k) [m]."""
-    head, tower, q = rotor_nacelle(structure), structure.tower, 6 + len(shapes.names)
-    turn = rotation(shapes.top_rotation @ deflection)
-    inertia = turn @ head.inertia @ turn.T
-    centre, motion = top_point_motion(tower, shapes, deflection, turn @ head.centre)
-    nodes, node_motion = tower_node_motion(shapes, deflection)
-    mass = np.einsum("n,nki,nkj->ij", shapes.mass, node_motion, node_motion)
-    mass += motion[:3].T @ motion[:3] * head.mass + motion[3:].T @ inertia @ motion[3:]
-    damping, stiffness = np.zeros((2, q, q))
-    damping[6:, 6:], stiffness[6:, 6:] = shapes.damping, shapes.stiffness
-    # mass times position, its change per unit of each degree of freedom, and its loss of height
-    moment = shapes.mass @ nodes + head.mass * centre
-    change = np.einsum("n,nki->ki", shapes.mass, node_motion) + head.mass * motion[:3]
-    sinking = np.einsum("n,nij->ij", shapes.mass, shapes.shortening)
-    lever = centre[2] - tower.top_height
-    sinking += head.mass * (
-        shapes.top_shortening + lever * shapes.top_rotation.T @ shapes.top_rotation
-    )
-    force = -structure.gravity * change[2]
-    force[6:] -= shapes.stiffness @ deflection
-    return TurbineMatrices(
-        dofs=PLATFORM_DOFS + shapes.names,
-        mass=mass,
-        damping=damping,
-        stiffness=stiffness + structure.gravity * _gravity_terms(moment, change, sinking),
-        force=force,
-        point=np.concatenate([np.zeros(6), deflection]),
-        wind_force=np.zeros(q),
-        source="structural data of the deck",
-    )
-
-
-def tower_node_motion(shapes: TowerModes, deflection: NDArray) -> tuple[NDArray, NDArray]:
-    """Return positions (n, 3) of the nodes of the bent tower and their translation (n, 3, q)."""
-    bending = np.zeros((len(shapes.height), 3, len(shapes.names)))
-    bending[:, 0, shapes.fore_aft] = shapes.shape[:, shapes.fore_aft]
-    bending[:, 1, ~shapes.fore_aft] = shapes.shape[:, ~shapes.fore_aft]
-    position = bending @ deflection
-    position[:, 2] = shapes.height - deflection @ shapes.shortening @ deflection / 2
-    bending[:, 2] = -shapes.shortening @ deflection
-    return position, np.concatenate([point_motion(position), bending], axis=2)
-
-
-def _gravity_terms(moment: NDArray, change: NDArray, sinking: NDArray) -> NDArray:
-    """Return the stiffness (q, q) by weight over gravity.
-
-    moment (3) is mass times position, change (3, q) its derivative, and sinking (k, k) the second
-    derivative of the loss of height by the modes.
-    """
-    out = np.zeros((change.shape[1],) * 2)
-    out[3, 3] = out[4, 4] = -moment[2]
-    out[3, 5], out[4, 5] = moment[0], moment[1]
-    out[3, 6:], out[4, 6:] = change[1, 6:], -change[0, 6:]
-    out[6:, 3:5] = out[3:5, 6:].T
-    out[6:, 6:] = -sinking
-    return out

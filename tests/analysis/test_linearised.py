@@ -23,9 +23,9 @@ from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.case import LinearisationEntry, load
 from model.conventions import PLATFORM_DOFS
 from model.linearisation.turbine import mechanical_dofs
-from model.structure.flexible import mass_and_weight
+from model.structure.matrices import elastodyn_mass, structural_matrices
 from model.structure.tower import TOWER_MODES
-from model.structure.turbine import condense, structural_matrices
+from model.structure.turbine import condense
 
 OC4 = Path(__file__).resolve().parents[2] / "validation" / "oc4_deepcwind"
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
@@ -224,7 +224,7 @@ def test_fast7_and_openfast_files_give_the_same_turbine(oc4, tmp_path, order):
     flexible = read_deck(given.deck).elastodyn.own_structure
     models = []
     for r in records:
-        mass, _ = mass_and_weight(flexible, dofs, r.state_point[places], r.azimuth)
+        mass = elastodyn_mass(flexible, dofs, r.state_point[places], r.azimuth)
         models.append(
             fast7_model(
                 mass,

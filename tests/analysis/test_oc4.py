@@ -23,7 +23,7 @@ from model.structure.contributions import (
     mooring_contribution,
     platform_contribution,
 )
-from model.structure.turbine import structural_matrices
+from model.structure.matrices import structural_matrices
 
 
 def period(point, name, kind="frequency"):

@@ -18,7 +18,7 @@ from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings
 from model.environment.rotor_wind import rotor_sensitivity
 from model.rotor.linear_controller import ROTOR_AZIMUTH
-from model.structure.turbine import gradient_forces
+from model.structure.matrices import gradient_forces
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
 PITCH, RATIO = np.arange(-4.0, 30.0), np.arange(2.0, 15.0, 0.5)

@@ -32,7 +32,7 @@ from model.structure.contributions import (
     platform_contribution,
     turbine_contribution,
 )
-from model.structure.turbine import structural_matrices
+from model.structure.matrices import structural_matrices
 from model.system.assemble import assemble, equilibrium, natural_modes
 
 pytestmark = pytest.mark.extended

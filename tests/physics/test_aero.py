@@ -32,10 +32,10 @@ from model.aero.performance import (
     spinning_inertia,
     wind_from_load,
 )
-from model.conventions import rotation, skew
+from model.conventions import PLATFORM_DOFS, rotation, skew
 from model.environment.rotor_wind import rotor_sensitivity
-from model.structure.tower import tower_modes
-from model.structure.turbine import structural_matrices
+from model.structure.matrices import structural_matrices
+from model.structure.tower import TOWER_MODES, tower_modes
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 TURBINE = VALIDATION / "oc4_deepcwind" / "linearisation" / "turbine"
@@ -254,7 +254,7 @@ def test_gyroscopic_moments_do_no_work(nrel):
     """A spinning wheel that is yawed pushes in pitch: H by unit yaw rate, and the matrix is
     antisymmetric.
     """
-    frame = rotor_frame(nrel, ("tower_fa1", "tower_ss1"), [0.3, -0.1])
+    frame = rotor_frame(nrel, (*PLATFORM_DOFS, "tower_fa1", "tower_ss1"), [0] * 6 + [0.3, -0.1])
     matrix = gyroscopic_matrix(frame, 4e7)
     assert np.allclose(matrix, -matrix.T, atol=1e-6)  # rounding of 4e7
     assert np.isclose(matrix[4, 5], 4e7 * frame.axis[0])
@@ -279,7 +279,9 @@ def _loads(structure, names, thrust, torque, motion):
     q = np.asarray(motion[6:])
     fa = np.array([n.startswith("tower_fa") for n in names])
     turn = np.zeros((3, len(names)))
-    turn[1, fa], turn[0, ~fa] = shapes.top_slope[fa], -shapes.top_slope[~fa]
+    coefficients = structure.tower.modes[[TOWER_MODES.index(name) for name in names]]
+    top_slope = coefficients @ np.arange(2, 7) / structure.tower.length
+    turn[1, fa], turn[0, ~fa] = top_slope[fa], -top_slope[~fa]
     tilt, height = structure.rotor.tilt, structure.tower.top_height
 
     def hub(q):
@@ -301,7 +303,7 @@ def _loads(structure, names, thrust, torque, motion):
 def test_follower_stiffness_is_the_derivative_of_the_force(nrel, bend):
     names, thrust, torque = ("tower_fa1", "tower_ss1"), 7e5, 4e6
     loads = replace(CALM, thrust=thrust, torque=torque)
-    frame = rotor_frame(nrel, names, bend)
+    frame = rotor_frame(nrel, (*PLATFORM_DOFS, *names), np.r_[np.zeros(6), bend])
     at = np.concatenate([np.zeros(6), bend])
     assert np.allclose(
         _loads(nrel, names, thrust, torque, at)[:6],

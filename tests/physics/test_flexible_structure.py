@@ -7,16 +7,9 @@ import pytest
 
 from model.conventions import PLATFORM_DOFS
 from model.structure.blade import Blade
-from model.structure.flexible import mass_and_weight
+from model.structure.matrices import elastodyn_mass, structural_matrices
 from model.structure.tower import TOWER_MODES, Tower
-from model.structure.turbine import (
-    Drivetrain,
-    RigidBody,
-    Rotor,
-    TurbineStructure,
-    platform_matrices,
-    structural_matrices,
-)
+from model.structure.turbine import Drivetrain, RigidBody, Rotor, TurbineStructure
 
 G, ELEMENTS, LENGTH, DENSITY = 9.81, 400, 60.0, 300.0
 SQUARE = [1.0, 0, 0, 0, 0]  # the shape x^2, whose integrals are known
@@ -80,28 +73,21 @@ def turbine(tilt=0.0, cone=0.0, generator=0.0) -> TurbineStructure:
 
 
 def mass_of(structure, dofs=ALL, pitch=0.0):
-    return mass_and_weight(structure, dofs, np.zeros(len(dofs)), 0.0, pitch)[0]
+    return elastodyn_mass(structure, dofs, np.zeros(len(dofs)), 0.0, pitch)
 
 
 @pytest.mark.parametrize("bent", [0.0, 0.4])
 @pytest.mark.parametrize("azimuth", [0.0, 0.7])
 def test_rigid_part_is_that_of_the_deck_alone(bent, azimuth):
-    """Platform motions and tower modes: the same kinetic energy as with one rigid rotor-nacelle
-    body, to rounding.
-    """
+    """Platform motions and tower modes: the same kinetic energy at any azimuth, to rounding."""
     flexible = turbine(tilt=-0.1, cone=-0.04)
     dofs = (*PLATFORM_DOFS, *TOWER_MODES)
     point = np.zeros(10)
     point[6] = bent
-    found, weight = mass_and_weight(flexible, dofs, point, azimuth)
-    rigid = structural_matrices(flexible, TOWER_MODES, point[6:])
-    mass, _, force = platform_matrices(flexible.platform, G)
-    expected = np.array(rigid.mass)
-    expected[:6, :6] += mass
+    found = elastodyn_mass(flexible, dofs, point, azimuth)
+    expected = structural_matrices(flexible, TOWER_MODES, point[6:]).mass
     scale = np.sqrt(np.outer(np.diag(expected), np.diag(expected)))
     assert np.abs((found - expected) / scale).max() < 1e-12
-    # the rigid part's force has the elastic one of the modes too
-    assert weight[:6] == pytest.approx(rigid.force[:6] + force, rel=1e-9, abs=1e-3)
 
 
 def test_uniform_blades():
@@ -134,15 +120,15 @@ def test_a_pitched_blade_flaps_across():
     assert found[1, 2] == pytest.approx(-DENSITY * LENGTH / 3, rel=1e-4)
 
 
-def test_points_are_independent():
-    """Leading axes: several operating points at once give what each gives alone."""
-    flexible, rng = turbine(tilt=-0.1), np.random.default_rng(2)
-    points, azimuth = 0.1 * rng.normal(size=(3, len(ALL))), rng.uniform(0, 6, 3)
-    together = mass_and_weight(flexible, ALL, points, azimuth)
-    for k in range(3):
-        alone = mass_and_weight(flexible, ALL, points[k], azimuth[k])
-        for a, b in zip(together, alone, strict=True):
-            assert np.allclose(a[k], b, rtol=1e-12, atol=1e-6)
+def test_each_blade_has_its_own_modes():
+    """Blades are not coupled with each other, and only the bent one shortens as it flaps."""
+    point = np.where(np.array(ALL) == "blade2_flap1", 3.0, 0.0)
+    mass = elastodyn_mass(turbine(), ALL, point, azimuth=-2 * np.pi / 3)  # blade 2 points up
+    flaps = [ALL.index(f"blade{b}_flap1") for b in (1, 2, 3)]
+    modal = mass[np.ix_(flaps, flaps)]
+    assert np.allclose(modal, np.diag(np.diag(modal)), atol=1e-6)
+    # The shape x² shortens the blade by 4 q x³ / (3 L) per metre of further deflection.
+    assert mass[ALL.index("heave"), flaps] == pytest.approx([0, -DENSITY, 0], rel=1e-4, abs=1e-6)
 
 
 def test_teeter_has_no_mass_here():

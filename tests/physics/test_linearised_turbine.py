@@ -17,7 +17,7 @@ from model.conventions import PLATFORM_DOFS, rotation
 from model.linearisation.mbc import mean_mass
 from model.linearisation.state_space import Linearisation
 from model.linearisation.turbine import fixed_frame, in_model_axes, second_order
-from model.structure.turbine import structural_matrices
+from model.structure.matrices import structural_matrices
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
 G = 9.80665

@@ -25,7 +25,7 @@ from model.environment.wind import MeanWind, WindState
 from model.environment.wind_grid import WindGrid
 from model.structure.kinematics import COORDINATES, PITCH, Kinematics
 from model.structure.loads import MeanState
-from model.structure.turbine import structural_matrices
+from model.structure.matrices import structural_matrices
 
 MODES = ("tower_fa1",)
 ANGLE = np.radians(np.arange(-180.0, 181.0, 1.0))

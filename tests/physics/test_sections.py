@@ -41,7 +41,7 @@ def test_just_below_the_top_only_the_head_is_left(oc4):
     At 1 mm below the top no tower is left above; the head's mass is that of `rotor_nacelle`, tested
     on its own.
     """
-    from model.structure.turbine import rotor_nacelle
+    from model.structure.matrices import rotor_nacelle
 
     structure = oc4.model.structure
     outputs = extended(oc4, oc4.at(0.0), tower_sections=(87.599,))

@@ -11,16 +11,14 @@ from hypothesis import strategies as st
 from numpy.polynomial import Polynomial
 
 from model.conventions import PLATFORM_DOFS, rigid_mass, weight_stiffness
-from model.structure.tower import TOWER_MODES, Tower, polynomial, tower_modes
-from model.structure.turbine import (
-    RigidBody,
-    Rotor,
-    TurbineStructure,
+from model.structure.matrices import (
     gradient_forces,
     rotor_nacelle,
     structural_matrices,
     tower_top_motion,
 )
+from model.structure.tower import TOWER_MODES, Tower, polynomial, tower_modes
+from model.structure.turbine import RigidBody, Rotor, TurbineStructure
 
 G = 9.80665
 LENGTH, EI, MU = 80.0, 5e11, 4000.0  # m, N m2, kg/m
@@ -102,7 +100,10 @@ def test_first_frequency_of_a_cantilever():
     3.516 and never below it.
     """
     found = tower_modes(uniform(), ("tower_fa1",))
-    frequency = np.sqrt(found.stiffness[0, 0] / (found.mass @ found.shape[:, 0] ** 2))
+    frequency = np.sqrt(
+        found.stiffness[0, 0]
+        / (found.mass @ polynomial([BEAM], (found.height - 10.0) / LENGTH)[:, 0] ** 2)
+    )
     factor = frequency / np.sqrt(EI / (MU * LENGTH**4))
     assert 3.5160 < factor < 3.5160 * 1.005
     # the same integrals by hand
@@ -112,7 +113,7 @@ def test_first_frequency_of_a_cantilever():
 def test_damping_is_that_of_the_bare_tower():
     """ElastoDyn: c = 2 zeta k / omega with omega of the tower alone."""
     found = tower_modes(uniform(), ("tower_fa1",))
-    mass = found.mass @ found.shape[:, 0] ** 2
+    mass = found.mass @ polynomial([BEAM], (found.height - 10.0) / LENGTH)[:, 0] ** 2
     assert found.damping[0, 0] / (2 * np.sqrt(found.stiffness[0, 0] * mass)) == pytest.approx(0.01)
 
 
@@ -123,7 +124,8 @@ def test_nodes_slopes_and_shortening():
     found = tower_modes(uniform(), ("tower_fa1",))
     assert found.height[0] == pytest.approx(10.0 + LENGTH / 400)
     assert found.mass.sum() == pytest.approx(MU * LENGTH)
-    assert found.top_slope[0] == pytest.approx(4 / 3 / LENGTH)  # phi'(1) of 2 x2 - 4/3 x3 + x4/3
+    top_slope = tower_top_motion(structure(), ("tower_fa1",), np.zeros(3))[4, 0]
+    assert top_slope == pytest.approx(4 / 3 / LENGTH)  # phi'(1) of 2 x2 - 4/3 x3 + x4/3
     # integral of (4 x - 4 x2 + 4/3 x3)^2: 16/3 - 8 + (16 + 32/3)/5 - 32/18 + 16/63 = 1.142857
     assert found.top_shortening[0, 0] == pytest.approx(1.142857 / LENGTH, rel=1e-4)
     assert found.shortening[-1, 0, 0] < found.top_shortening[0, 0]

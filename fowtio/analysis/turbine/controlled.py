@@ -22,10 +22,10 @@ from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import (
     RotorDerivatives,
     RotorPerformance,
-    heeled_rotor_frame,
     mean_loads,
     operating_turbine,
     rotor_derivatives,
+    rotor_frame,
     rotor_performance,
     spinning_inertia,
 )
@@ -326,7 +326,7 @@ class _ClosedLoop:
         thrust, torque = mean["rotor_thrust"], mean["generator_torque"] * self.rotor.torque_ratio
         loads = replace(self._derivatives(means, self.speed), thrust=thrust, torque=torque)
         turbine = operating_turbine(structure, self.model.tower_modes, loads, collective=False)
-        hub = heeled_rotor_frame(structure, turbine.dofs, turbine.point)
+        hub = rotor_frame(structure, turbine.dofs, turbine.point)
         # The rotor turns freely, so its inertia about the shaft does not roll with the nacelle.
         spinning = spinning_inertia(structure) * np.outer(hub.torque_row, hub.torque_row)
         force = turbine.force - thrust * hub.thrust_row - torque * hub.torque_row

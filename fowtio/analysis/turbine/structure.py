@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import MISSING, dataclass, fields, replace
+from functools import cached_property
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -26,16 +27,10 @@ from model.linearisation.equivalent import (
 from model.linearisation.separation import is_turbine_mass
 from model.linearisation.state_space import Linearisation
 from model.linearisation.turbine import WIND_INPUT, mechanical_dofs, output_index
-from model.structure.flexible import mass_and_weight
 from model.structure.frame import with_platform
+from model.structure.matrices import elastodyn_mass, structural_matrices
 from model.structure.tower import TOWER_MODES
-from model.structure.turbine import (
-    RigidBody,
-    TurbineMatrices,
-    TurbineStructure,
-    condense,
-    structural_matrices,
-)
+from model.structure.turbine import RigidBody, TurbineMatrices, TurbineStructure, condense
 
 # Differences between the turbine's mass by subtraction and by the tower-base loads
 TOWER_BASE_RTOL = 0.03  # beyond this, the tower-base loads are used
@@ -85,7 +80,7 @@ class KnownTurbine:
     residual: np.ndarray | None = None
     notes: tuple[str | Alert, ...] = ()
 
-    @property
+    @cached_property
     def local(self) -> TurbineStructure:
         """The structure without its platform, with heights from the reference point."""
         lowered = _raised(self.structure, -self.structure.reference_point[2])
@@ -95,12 +90,11 @@ class KnownTurbine:
         self, dofs: Sequence[str], point: np.ndarray, azimuth: float = 0.0, pitch: float = 0.0
     ) -> np.ndarray:
         """Return the mass matrix (q, q) about the reference point at an operating point (q,)."""
-        if self.elastodyn is not None:
-            return mass_and_weight(self.local, dofs, point, azimuth, pitch)[0]
-        upright = structural_matrices(self.local, dofs[6:], point[6:]).mass
-        upright = upright + reindex(np.asarray(self.residual), self.dofs, tuple(dofs), 0, 1)
+        mass = elastodyn_mass(self.local, dofs, point, azimuth, pitch)
+        if self.residual is None:
+            return mass
         turn = platform_rotation(dofs, rotation(point[3:6]))
-        return turn @ upright @ turn.T
+        return mass + turn @ reindex(self.residual, self.dofs, tuple(dofs), 0, 1) @ turn.T
 
     def mass_slopes(self, dofs: Sequence[str], point: np.ndarray, azimuth: float) -> np.ndarray:
         """Return the derivatives (r, r, r - 6) of `mass` with respect to the tower modes."""

@@ -21,8 +21,9 @@ from model.dynamics.settings import Settings
 from model.linearisation.table import interpolated_turbine
 from model.rotor.response import ROTOR_SIGNALS
 from model.structure.contributions import turbine_contribution
+from model.structure.matrices import structural_matrices
 from model.structure.tower import TOWER_MODES
-from model.structure.turbine import TurbineMatrices, TurbineStructure, condense, structural_matrices
+from model.structure.turbine import TurbineMatrices, TurbineStructure, condense
 from model.values import differences
 
 _POSITIONS = ("accelerometer", "reference_point")

@@ -14,12 +14,8 @@ from model.aero.performance import rotor_performance
 from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, rotor_sensitivity
 from model.environment.wind import WindState, standard_deviation
-from model.structure.turbine import (
-    TurbineMatrices,
-    TurbineStructure,
-    gradient_forces,
-    tower_top_motion,
-)
+from model.structure.matrices import gradient_forces, tower_top_motion
+from model.structure.turbine import TurbineMatrices, TurbineStructure
 
 
 def with_gradients(
