@@ -31,6 +31,7 @@ from model.loads.channels import channel_response, response_spectra
 from model.loads.fatigue import STEEL_EXPONENT
 from model.loads.rotating import RotatingLoads
 from model.loads.statistics import ESTIMATES, statistics
+from model.mooring.channels import is_tension
 from model.rotor.closed_loop import Sample
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.system.closed_loop import RotorSimulation, replicates, solve_closed_loop, summarise
@@ -193,7 +194,7 @@ class RotorSimulator:
                 counted=False,
             )
             # Mean tensions are taken from the response, not from the outputs.
-            tensions = np.pad(shift * (outputs.line_end >= 0), (0, len(found.cross_moments)))
+            tensions = np.pad(shift * is_tension(outputs.names), (0, len(found.cross_moments)))
             found = replace(found, mean=found.mean + tensions)
             values.append([getattr(found, name) for name in ESTIMATES])
         return dict(zip(found.names, np.std(values, axis=0).T, strict=True))

@@ -47,6 +47,7 @@ from model.frequencies import band_edges
 from model.hydro.coefficients import HydroCoefficients, headings_cover
 from model.hydro.qtf import QTF
 from model.loads.channels import response_spectra
+from model.mooring.channels import is_tension
 from model.reduce.equations import LinearEquations, force_signals, froude_factor
 from model.reduce.line_drag import HIGH_PASS, LineDrag, line_drag
 from model.reduce.ports import WAVE_FORCES, load_port
@@ -402,7 +403,7 @@ def _tensions(points: Sequence[OperatingPoint], own: int, reach: np.ndarray) -> 
 
 def _line_drag(solved: SolvedCase) -> LineDrag:
     channels, result = solved.channels, solved.result
-    moored = solved.equations.outputs.line_end >= 0
+    moored = is_tension(solved.equations.outputs.names)
     return line_drag(
         tuple(compress(channels.names, moored)),
         channels.nonlinearity[moored],

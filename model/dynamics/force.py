@@ -177,6 +177,8 @@ class Channel:
         SI unit, such as "N" or "m".
     position, velocity, acceleration : (d,) array
         P, V and A over the degrees of freedom of the force.
+    curvature : (d, d) array
+        The second derivative of y by x, which makes its extremes differ from Gaussian ones.
     """
 
     name: str
@@ -185,6 +187,7 @@ class Channel:
     position: ArrayLike = 0.0
     velocity: ArrayLike = 0.0
     acceleration: ArrayLike = 0.0
+    curvature: ArrayLike = 0.0
 
 
 class Force:

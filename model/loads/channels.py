@@ -12,16 +12,16 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from model.aeroelastic.turbine import AeroelasticTurbine
-from model.conventions import PLATFORM_DOFS, dof_unit, euler_angles, platform_indices
+from model.conventions import PLATFORM_DOFS, dof_unit, euler_angles
 from model.describe import brief_repr
-from model.dynamics.dofs import of_platform, platform_matrix, reindex
+from model.dynamics.dofs import Dofs, of_platform, reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation
+from model.dynamics.force import Channel
 from model.dynamics.motion import as_real, polynomial, real_product
 from model.dynamics.solve import to_input
 from model.environment.airy import wavenumber
-from model.mooring.dynamic import at_frequencies, nonlinear_variance_factor
-from model.mooring.network import MooringSystem
-from model.mooring.system import MooringState, mooring_state
+from model.mooring.channels import fairlead_channels
+from model.mooring.dynamic import nonlinear_variance_factor
 from model.rotor.response import ROTOR_SIGNALS
 from model.structure.channels import MatrixChannels
 from model.structure.frame import displaced_point
@@ -51,7 +51,7 @@ ROTOR_CHANNELS = tuple(MOTION_CHANNELS[name][0] for name in ROTOR_SIGNALS)
 class LinearOutputs:
     """Channels y = mean + P x + V x' + A x'' + w u of motions x about the mean and the wind u.
 
-    Tensions have a second derivative Q.
+    Some have a second derivative Q. The `ForceChannels` of a response change those of their names.
 
     Attributes
     ----------
@@ -64,9 +64,6 @@ class LinearOutputs:
     mean : (..., c) array
     wave_point : (..., c, 2) array
         Position [m] whose undisturbed wave elevation a channel contains, NaN for none.
-    line_end : (c,) int array
-        Line end whose tension a channel is, counted through all fairleads, then all anchors, -1 for
-        none. The rows above hold its quasi-static part.
     curvature : (..., c, q, q) array
         Q
     turbine_rows : (c, p) array
@@ -85,7 +82,6 @@ class LinearOutputs:
     wind: np.ndarray
     mean: np.ndarray
     wave_point: np.ndarray
-    line_end: np.ndarray
     curvature: np.ndarray
     turbine_rows: np.ndarray
     lag: Callable[[np.ndarray], np.ndarray] | None = None
@@ -107,7 +103,6 @@ class LinearOutputs:
             wind=self.wind[index],
             mean=self.mean[..., index],
             wave_point=self.wave_point[..., index, :],
-            line_end=self.line_end[index],
             curvature=self.curvature[..., index, :, :],
             turbine_rows=self.turbine_rows[index],
         )
@@ -202,15 +197,17 @@ def linear_outputs(
     """Return the standard channels of a model about its mean position.
 
     They are the motions of a reference point (3,) [m], the tower-top deflections, the channels of
-    the turbine and the fairlead tensions.
+    the turbine, the fairlead tensions and the channels of the user's forces.
     """
     parts = [_motions(system, mean, np.asarray(reference_point))]
     if turbine is not None:
         names = [*parts[0].names, *(n for n in turbine.channels.names if n not in parts[0].names)]
         others = parts[0].select([n for n in parts[0].names if n not in turbine.channels.names])
         parts = [join_outputs([others, _turbine_outputs(system, mean, turbine)]).select(names)]
-    if mean.mooring is not None:
-        parts.append(_tensions(system, mean, mean.mooring))
+    if system.mooring is not None and mean.mooring is not None:
+        stiffness = reindex(mean.stiffness, system.dofs, PLATFORM_DOFS, 0, 1)
+        tensions = fairlead_channels(system.mooring, mean.mooring, stiffness)
+        parts.append(force_outputs(tensions, PLATFORM_DOFS, system.dofs))
     outputs = join_outputs([*parts, *_user_outputs(system, mean)])
     if repeated := sorted({name for name in outputs.names if outputs.names.count(name) > 1}):
         raise ValueError(f"each channel needs its own name; repeated: {', '.join(repeated)}")
@@ -224,26 +221,37 @@ def _user_outputs(system: System, mean: MeanPosition) -> Iterator[LinearOutputs]
             unit = dof_unit(dof)
             yield make_outputs([dof], [unit], system.dofs, position=row, mean=row @ mean.offset)
     for force in system.user_forces:
-        for channel in force.channels(reindex(mean.offset, system.dofs, force.dofs)):
+        channels = force.channels(reindex(mean.offset, system.dofs, force.dofs))
+        for channel in channels:
             rows = (channel.position, channel.velocity, channel.acceleration)
             if any(np.shape(row) not in ((), (len(force.dofs),)) for row in rows):
                 raise ValueError(
                     f"force {force.name!r}: channel {channel.name!r} needs one coefficient for "
                     f"each of {force.dofs}"
                 )
-            position, velocity, acceleration = (
-                reindex(np.broadcast_to(row, len(force.dofs)), force.dofs, system.dofs)
-                for row in rows
-            )
-            yield make_outputs(
-                [channel.name],
-                [channel.unit],
-                system.dofs,
-                position=position,
-                velocity=velocity,
-                acceleration=acceleration,
-                mean=channel.mean,
-            )
+        yield force_outputs(channels, force.dofs, system.dofs)
+
+
+def force_outputs(channels: Sequence[Channel], force_dofs: Dofs, dofs: Dofs) -> LinearOutputs:
+    """Return the channels of a force over the degrees of freedom of a model."""
+    rows = np.zeros((3, len(channels), len(force_dofs)))
+    curvature = np.zeros((len(channels), len(force_dofs), len(force_dofs)))
+    for k, channel in enumerate(channels):
+        rows[0, k] = channel.position
+        rows[1, k] = channel.velocity
+        rows[2, k] = channel.acceleration
+        curvature[k] = channel.curvature
+    position, velocity, acceleration = reindex(rows, force_dofs, dofs)
+    return make_outputs(
+        [channel.name for channel in channels],
+        [channel.unit for channel in channels],
+        dofs,
+        position=position,
+        velocity=velocity,
+        acceleration=acceleration,
+        mean=[channel.mean for channel in channels],
+        curvature=reindex(curvature, force_dofs, dofs, 1, 2),
+    )
 
 
 def make_outputs(
@@ -257,7 +265,6 @@ def make_outputs(
     wind: ArrayLike = 0.0,
     mean: ArrayLike = 0.0,
     wave_point: ArrayLike = np.nan,
-    line_end: ArrayLike = -1,
     curvature: ArrayLike = 0.0,
     depth: float = np.inf,
     gravity: float = 9.80665,
@@ -278,7 +285,6 @@ def make_outputs(
         wind=full(wind, c, 4),
         mean=full(mean, c),
         wave_point=full(wave_point, c, 2),
-        line_end=np.broadcast_to(line_end, c),
         curvature=full(curvature, c, q, q),
         turbine_rows=np.zeros((c, 0)),
         depth=depth,
@@ -306,7 +312,6 @@ def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
         wind=join("wind", 0),
         mean=join("mean", -1),
         wave_point=join("wave_point", -2),
-        line_end=join("line_end", 0),
         curvature=join("curvature", -3),
     )
 
@@ -332,70 +337,62 @@ def channel_response(outputs: LinearOutputs, response: Response) -> ChannelRespo
 
 
 def about_mean(outputs: LinearOutputs, response: Response) -> LinearOutputs:
-    """Return channels about the mean position of a response, tensions averaged over its motion."""
-    restoring, position, moored = response.restoring, outputs.position, outputs.line_end >= 0
+    """Return channels about the mean position of a response; those of forces are its averages."""
+    position = outputs.position
     mean = outputs.mean + (position @ response.offset[..., None])[..., 0]
-    if restoring is not None and moored.any():
-        ends = outputs.line_end[moored]
-        position = np.array(np.broadcast_to(position, (*mean.shape, len(response.dofs))))
-        position[..., moored, :] = reindex(
-            restoring.gradient[..., ends, :], response.moored, response.dofs
-        )
-        mean[..., moored] = restoring.tension[..., ends]
+    for force in response.force_channels:
+        channels, rows = force.among(outputs.names)
+        if len(channels):
+            position = np.array(np.broadcast_to(position, (*mean.shape, len(response.dofs))))
+            averaged = force.position[..., rows, :]
+            position[..., channels, :] = reindex(averaged, force.dofs, response.dofs)
+            mean[..., channels] = force.mean[..., rows]
     return replace(outputs, position=position, mean=mean)
 
 
 def channel_nonlinearity(outputs: LinearOutputs, response: Response) -> np.ndarray:
     """Return the powers (..., c) with which the amplitudes of channels grow with the sea."""
-    out = np.ones((*response.motion.shape[:-3], len(outputs.names)))
-    if response.lines is not None:
-        moored = outputs.line_end >= 0
-        nonlinearity = response.lines.nonlinearity.reshape(*out.shape[:-1], -1)
-        out[..., moored] = nonlinearity[..., outputs.line_end[moored]]
-    return out
-
-
-def _nonlinear_scale(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the factors (..., c) that apply `nonlinear_variance_factor` to linear channels."""
-    return np.sqrt(nonlinear_variance_factor(channel_nonlinearity(outputs, response)))
+    powers = np.ones((*response.motion.shape[:-3], len(outputs.names)))
+    for force in response.force_channels:
+        channels, rows = force.among(outputs.names)
+        powers[..., channels] = force.nonlinearity[..., rows]
+    return powers
 
 
 def channel_rows(
     outputs: LinearOutputs, response: Response, at: np.ndarray | slice = slice(None)
 ) -> np.ndarray:
-    """Return the channels (..., n, c, q) per unit of motion, with the dynamics of the lines.
-
-    At all frequencies, or at some of them.
-    """
+    """Return the channels (..., n, c, q) per unit of motion, at all frequencies or at some."""
     omega = response.excitation.omega[at]
     rows = about_mean(outputs, response).rows(omega)
     if outputs.lag is not None:
         rows += outputs.of_turbine(outputs.lag(response.excitation.omega)[at])
-    dynamic = _line_rows(outputs, response, omega)
-    if dynamic is None:
-        return rows
-    out = np.array(np.broadcast_to(rows, (*response.motion.shape[:-3], *rows.shape[-3:])))
-    indices = platform_indices(response.dofs, response.moored)[0]
-    moored = np.flatnonzero(outputs.line_end >= 0)[:, None]
-    out[..., moored, indices] += np.moveaxis(dynamic[..., : len(indices), :], -1, -3)
-    return out * _nonlinear_scale(outputs, response)[..., None, :, None]
+    for dofs, channels, dynamic, scale in _dynamic_parts(outputs, response, omega):
+        rows = np.array(np.broadcast_to(rows, (*response.motion.shape[:-3], *rows.shape[-3:])))
+        by_motion = np.moveaxis(dynamic[..., : len(dofs), :], -1, -3)
+        rows[..., channels, :] += reindex(by_motion, dofs, response.dofs)
+        rows[..., channels, :] *= scale[..., None, :, None]
+    return rows
 
 
-def _line_rows(outputs: LinearOutputs, response: Response, omega: np.ndarray) -> np.ndarray | None:
-    """Return the dynamic tension (..., k, g, n) of the k tension channels of a dynamic mooring.
+def _dynamic_parts(
+    outputs: LinearOutputs, response: Response, omega: np.ndarray
+) -> Iterator[tuple[Dofs, np.ndarray, np.ndarray, np.ndarray]]:
+    """Yield the DOFs of a force, the indices (r,) of its channels, their `dynamic` part and scale.
 
-    It is given per platform motion, then per metre of wave amplitude if waves act on the lines.
+    The scale (..., r) gives the linearised channels the variance of the nonlinear ones.
     """
-    moored = outputs.line_end[outputs.line_end >= 0]
-    if response.lines is None or not len(moored):
-        return None
-    tension = response.lines.tension
-    free = np.r_[
-        platform_indices(response.dofs, response.moored)[1],
-        len(response.moored) : tension.shape[-2],
-    ]
-    ends = tension.reshape(*tension.shape[:-4], -1, *tension.shape[-2:])[..., free, :]
-    return ends[..., moored, :, :] @ at_frequencies(response.lines.omega, omega)
+    for force in response.force_channels:
+        channels, rows = force.among(outputs.names)
+        if force.dynamic is not None and len(channels):
+            scale = np.sqrt(nonlinear_variance_factor(force.nonlinearity[..., rows]))
+            yield force.dofs, channels, force.dynamic(rows, omega), scale
+
+
+def dynamic_channels(outputs: LinearOutputs, response: Response) -> list[int]:
+    """Return the indices of the channels to which a force adds a function of frequency."""
+    forces = (force for force in response.force_channels if force.dynamic is not None)
+    return [k for force in forces for k in force.among(outputs.names)[0]]
 
 
 def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:
@@ -409,14 +406,12 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
     outputs = about_mean(outputs, response)
     motion, omega = response.motion, response.excitation.omega
     out = _by_motion(outputs, motion, omega)
-    dynamic = _line_rows(outputs, response, omega)
-    if dynamic is not None:
-        platform = motion[..., platform_indices(response.dofs, response.moored)[0], :, :]
-        p = platform.shape[-3]
-        lines = (dynamic[..., :p, None, :] * platform[..., None, :, :, :]).sum(axis=-3)
-        lines[..., : dynamic.shape[-2] - p, :] += dynamic[..., p:, :]
-        out[..., outputs.line_end >= 0, :, :] += lines
-        out *= _nonlinear_scale(outputs, response)[..., None, None]
+    for dofs, channels, dynamic, scale in _dynamic_parts(outputs, response, omega):
+        by_motion, by_waves = np.split(dynamic, [len(dofs)], axis=-2)
+        moving = reindex(motion, response.dofs, dofs, -3)
+        added = (by_motion[..., None, :] * moving[..., None, :, :, :]).sum(axis=-3)
+        added[..., : by_waves.shape[-2], :] += by_waves
+        out[..., channels, :, :] = scale[..., None, None] * (out[..., channels, :, :] + added)
     m = len(response.excitation.heading)
     out[..., m:, :] += outputs.to_wind(response.excitation, motion.shape[-2] - m)
     if np.any(np.isfinite(outputs.wave_point)):
@@ -425,7 +420,7 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
 
 
 def _by_motion(outputs: LinearOutputs, motion: np.ndarray, omega: np.ndarray) -> np.ndarray:
-    """Return the channels (..., c, r, n) of motions (..., q, r, n), without the line dynamics."""
+    """Return the channels (..., c, r, n) of motions (..., q, r, n), less the `_dynamic_parts`."""
     if outputs.lag is not None:
         rows = outputs.rows(omega)
         rows += outputs.of_turbine(outputs.lag(omega))
@@ -450,7 +445,7 @@ def incoherent_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray
     if not np.any(spectra):
         return out
     if outputs.lag is not None:
-        return _incoherent_by_rows(outputs, response)
+        return incoherent_by_rows(outputs, response)
     i, m = np.triu_indices(spectra.shape[-1])
     upper = spectra[..., i, m]
     parts = upper.real.astype(float), upper.imag.astype(float)
@@ -461,18 +456,14 @@ def incoherent_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray
         used = np.atleast_2d(pairs.any(axis=-1)).any(axis=0)
         factor = (1, 2, -2)[k - j] * omega ** (j + k)
         out[..., used] += factor * (parts[(k - j) % 2] @ pairs[..., used, :].swapaxes(-1, -2))
-    if response.lines is not None and np.any(outputs.line_end >= 0):
-        out[..., outputs.line_end >= 0] = incoherent_tensions(outputs, response)
+    if dynamic := dynamic_channels(outputs, response):
+        selected = outputs.select([outputs.names[k] for k in dynamic])
+        out[..., dynamic] = incoherent_by_rows(selected, response)
     return out
 
 
-def incoherent_tensions(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the incoherent spectra (..., n, k) of the k channels that are line tensions."""
-    names = [outputs.names[k] for k in np.flatnonzero(outputs.line_end >= 0)]
-    return _incoherent_by_rows(outputs.select(names), response)
-
-
-def _incoherent_by_rows(outputs: LinearOutputs, response: Response) -> np.ndarray:
+def incoherent_by_rows(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the `incoherent_spectra` of channels with any dependence on frequency."""
     rows = np.ascontiguousarray(channel_rows(outputs, response))
     return np.einsum("...ci,...ci->...c", as_real(rows @ response.incoherent), as_real(rows))
 
@@ -585,64 +576,3 @@ def _turbine_outputs(
 
 def _lag(turbine: AeroelasticTurbine, dofs: tuple[str, ...], omega: np.ndarray) -> np.ndarray:
     return reindex(turbine.lag(omega), turbine.dofs, dofs)
-
-
-def _tensions(system: System, mean: MeanPosition, mooring: MooringState) -> LinearOutputs:
-    """Return the fairlead tension of every line."""
-    assert system.mooring is not None
-    names = [f"T[{k}]" for k in range(1, len(mooring.fairlead_tension) + 1)]
-    stiffness = reindex(mean.stiffness, system.dofs, PLATFORM_DOFS, 0, 1)
-    curvature = _tension_curvature(system.mooring, mooring, stiffness)
-    return make_outputs(
-        names,
-        ["N"] * len(names),
-        system.dofs,
-        position=of_platform(system.dofs, mooring.tension_gradient),
-        mean=mooring.fairlead_tension,
-        line_end=np.arange(len(names)),
-        curvature=platform_matrix(system.dofs, curvature),
-    )
-
-
-def line_tensions(
-    system: MooringSystem,
-    state: MooringState,
-    dofs: Sequence[str],
-    stiffness: np.ndarray,
-    numbers: Sequence[int] | np.ndarray,
-) -> LinearOutputs:
-    """Return the tensions T[k] and T_a[k] of numbered lines over the d motions of their floaters.
-
-    The stiffness (d, d) is that of all forces, and zero for locked motions.
-    """
-    names = [f"{end}[{k}]" for end in ("T", "T_a") for k in numbers]
-    curvature = _tension_curvature(system, state, stiffness)
-    return make_outputs(
-        names,
-        ["N"] * len(names),
-        dofs,
-        position=np.vstack([state.tension_gradient, state.anchor_tension_gradient]),
-        mean=np.r_[state.fairlead_tension, state.anchor_tension],
-        line_end=np.arange(len(names)),
-        curvature=np.concatenate([curvature, 0 * curvature]),
-    )
-
-
-def _tension_curvature(
-    system: MooringSystem, state: MooringState, stiffness: np.ndarray
-) -> np.ndarray:
-    """Return the second derivatives (l, d, d) of the fairlead tensions, by central differences.
-
-    Where lines pull a floater down as it moves aside, heave, roll and pitch follow: tension legs
-    keep their tension.
-    """
-    d, motion = system.motions, np.arange(system.motions) % 6
-    steps = np.diag(np.where(motion < 3, 0.1, 0.002))  # m, rad
-    sides = mooring_state(system, state.offset + np.stack([-steps, steps]))
-    size = 2 * np.diag(steps)[:, None, None]
-    bend = (np.diff(sides.tension_gradient, axis=0)[0] / size).transpose(1, 2, 0)
-    pull = -(np.diff(sides.stiffness, axis=0)[0] / size).transpose(1, 2, 0)
-    rows = np.flatnonzero(np.isin(motion, [2, 3, 4]) & (np.diag(stiffness) != 0))
-    moved = np.linalg.solve(stiffness[np.ix_(rows, rows)], pull[rows].reshape(len(rows), d * d))
-    bend = bend + np.tensordot(state.tension_gradient[:, rows], moved.reshape(-1, d, d), 1)
-    return (bend + bend.swapaxes(1, 2)) / 2

@@ -15,8 +15,9 @@ from model.loads.channels import (
     about_mean,
     channel_response,
     channel_transfer,
+    dynamic_channels,
+    incoherent_by_rows,
     incoherent_spectra,
-    incoherent_tensions,
     response_spectra,
 )
 from model.loads.fatigue import (
@@ -75,12 +76,6 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     omega, spectra = response.excitation.omega, response.incoherent
     if outputs.lag is not None:
         return _orders(omega) @ incoherent_spectra(outputs, response)
-    moored = np.flatnonzero(outputs.line_end >= 0)
-    if response.lines is not None and len(moored):
-        linear = replace(outputs, line_end=np.full_like(outputs.line_end, -1))
-        out = _incoherent_moments(linear, response)
-        out[..., moored] = _orders(omega) @ incoherent_tensions(outputs, response)
-        return out
     outputs = about_mean(outputs, response)
     powers = integration_weights(omega) * omega ** np.arange(ORDERS[-1] + 5)[:, None]
     flat = spectra.reshape(*spectra.shape[:-2], -1)
@@ -95,7 +90,11 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     of_rates = of_rates.reshape(*of_rates.shape[:-4], *[rows.shape[-1]] * 2)
     rows = rows[..., None, :, :]
     out = np.einsum("...ci,...ci->...c", rows @ of_rates, rows)
-    return out / (2 * np.pi) ** np.array(ORDERS)[:, None]
+    out /= (2 * np.pi) ** np.array(ORDERS)[:, None]
+    if dynamic := dynamic_channels(outputs, response):
+        selected = outputs.select([outputs.names[k] for k in dynamic])
+        out[..., dynamic] = _orders(omega) @ incoherent_by_rows(selected, response)
+    return out
 
 
 def combined(
@@ -114,7 +113,6 @@ def combined(
         turbine_rows=row @ selected.turbine_rows,
         mean=selected.mean @ row[0, :, None],
         wave_point=np.full((*outputs.wave_point.shape[:-2], 1, 2), np.nan),
-        line_end=np.array([-1]),
         curvature=np.einsum("kc,...cij->...kij", row, selected.curvature),
     )
 

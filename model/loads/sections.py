@@ -6,9 +6,10 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model.conventions import point_motion
+from model.conventions import PLATFORM_DOFS, point_motion
 from model.dynamics.dofs import of_platform
-from model.loads.channels import LinearOutputs, join_outputs, make_outputs
+from model.loads.channels import LinearOutputs, force_outputs, join_outputs, make_outputs
+from model.mooring.channels import anchor_channels
 from model.mooring.system import MooringState
 from model.structure.turbine import TurbineStructure
 from model.system.assemble import MeanPosition, System
@@ -72,15 +73,7 @@ def _modal_loads(system: System, mean: MeanPosition, structure: TurbineStructure
 
 def anchor_tensions(system: System, mooring: MooringState) -> LinearOutputs:
     """Return the tension of every line at its anchor."""
-    names = [f"T_a[{k}]" for k in range(1, len(mooring.anchor_tension) + 1)]
-    return make_outputs(
-        names,
-        ["N"] * len(names),
-        system.dofs,
-        position=of_platform(system.dofs, mooring.anchor_tension_gradient),
-        mean=mooring.anchor_tension,
-        line_end=len(names) + np.arange(len(names)),
-    )
+    return force_outputs(anchor_channels(mooring), PLATFORM_DOFS, system.dofs)
 
 
 def relative_elevation(system: System, mean: MeanPosition, points: np.ndarray) -> LinearOutputs:

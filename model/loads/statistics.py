@@ -10,6 +10,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from model.describe import brief_repr
+from model.dynamics.dofs import reindex
 from model.frequencies import integration_weights
 from model.loads.channels import (
     ROTOR_CHANNELS,
@@ -279,8 +280,9 @@ def statistics(
             factor[..., np.isin(found.names, np.delete(ROTOR_CHANNELS, THRUST))] = 1.0
         found = with_range_factor(found, factor)
     if response.restoring is not None and response.restoring.kinked is not None:
-        tensions = response.restoring.kinked[..., outputs.line_end, :]
-        found = _with_kinks(found, tensions * (outputs.line_end >= 0)[:, None], spectra, omega)
+        ends = response.force_channels[0].names
+        tensions = reindex(response.restoring.kinked, ends, outputs.names, -2)
+        found = _with_kinks(found, tensions, spectra, omega)
     projected = periodic.combined(rows) if periodic else None
     resultants = [
         _resultant(name, random, projected, spectra, omega) for name in resultant_names(outputs)

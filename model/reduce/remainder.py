@@ -15,6 +15,7 @@ from numpy.typing import NDArray
 
 from model.blocks import Block, Signals, connect, numbered
 from model.conventions import PLATFORM_DOFS, dof_unit
+from model.mooring.channels import is_tension
 from model.reduce.equations import SENSED, WINDS, LinearEquations, Transfer, force_signals
 from model.reduce.rational import RationalFit, fit_proper, realisation
 from model.reduce.sensitivity import SMALL, excited
@@ -132,7 +133,7 @@ class RemainderFitter:
 def line_loads(equations: LinearEquations) -> NDArray:
     """Return which loads (q + c,) dynamic lines cause: platform forces and direct tensions."""
     mooring = equations.system.mooring
-    acts = np.append(np.isin(equations.dofs, PLATFORM_DOFS), equations.outputs.line_end >= 0)
+    acts = np.append(np.isin(equations.dofs, PLATFORM_DOFS), is_tension(equations.outputs.names))
     return acts & (mooring is not None and mooring.dynamics is not None)
 
 

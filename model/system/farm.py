@@ -300,7 +300,10 @@ def farm_response(
     found = solve_coupled(bodies, links, position.offset, settings)
     return (
         [Response(**_unprefixed(solution, dofs=True)) for solution in found[: len(bodies)]],
-        [LineGroupResponse(**_unprefixed(solution)) for solution in found[len(bodies) :]],
+        [
+            LineGroupResponse(**_unprefixed(solution), line_numbers=tuple(group.lines + 1))
+            for group, solution in zip(position.groups, found[len(bodies) :], strict=True)
+        ],
     )
 
 

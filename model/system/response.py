@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import dataclass
 
 import numpy as np
 
@@ -10,11 +11,13 @@ from model.drag.drift_damping import DriftDrag
 from model.drag.forces import DriftDamping, MeanDrag, MorisonDrag, SplashZoneDrag, ThirdOrderDrag
 from model.drag.linearisation import DRAG_MODELS, linear_drag_model
 from model.dynamics import solve as solver
+from model.dynamics.channels import ForceChannels
 from model.dynamics.dofs import PLATFORM, Dofs, reindex
 from model.dynamics.excitation import Excitation
 from model.dynamics.force import Force
 from model.dynamics.settings import Settings
 from model.hydro.forces import SecondOrderWaves
+from model.mooring.channels import solved_tensions
 from model.mooring.dynamic import LineResponse
 from model.mooring.line_force import DynamicMooring
 from model.mooring.quasi_static import MeanRestoring, QuasiStaticMooring
@@ -25,8 +28,17 @@ LINE_TOLERANCE = 0.02  # of σ or the DEL of a tension; see validation/scripts/l
 _ABOVE = " above "  # in the name of a force, before the cut-off frequency of its filter
 
 
+@dataclass(frozen=True, eq=False, kw_only=True, repr=False)
 class Response(solver.Solution):
-    """The `Solution` of a floating turbine, with typed access to the results of its forces."""
+    """The `Solution` of a floating turbine, with typed access to the results of its forces.
+
+    Attributes
+    ----------
+    line_numbers : tuple of int
+        Of the mooring lines in the names of their channels; empty if they count from 1.
+    """
+
+    line_numbers: tuple[int, ...] = ()
 
     @property
     def moored(self) -> Dofs:
@@ -49,6 +61,13 @@ class Response(solver.Solution):
     def lines(self) -> LineResponse | None:
         """Dynamic part of the mooring loads; None for quasi-static lines."""
         return self.forces.get(DynamicMooring.name)
+
+    @property
+    def force_channels(self) -> list[ForceChannels]:
+        """The channels that the iterated forces give."""
+        if self.restoring is None:
+            return []
+        return [solved_tensions(self.restoring, self.lines, self.moored, self.line_numbers)]
 
     @property
     def unresolved_lines(self) -> np.ndarray:

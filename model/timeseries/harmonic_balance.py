@@ -23,6 +23,7 @@ from model.dynamics.dofs import platform_matrix, reindex
 from model.dynamics.excitation import calm
 from model.dynamics.solve import linear_terms
 from model.loads.channels import LinearOutputs
+from model.mooring.channels import tension_names
 from model.mooring.dynamic import LineResponse, at_frequencies, nonlinear_variance_factor
 from model.mooring.quasi_static import MeanRestoring
 from model.system.assemble import MeanPosition, System, to_platform
@@ -267,11 +268,10 @@ def record_channels(outputs: LinearOutputs, response: RecordResponse, names=None
         + iw * (x @ outputs.velocity[index].T)
         + iw**2 * (x @ outputs.acceleration[index].T)
     )
-    ends = outputs.line_end[index]
     if response.tension is not None and response.tension_scale is not None:
-        moored = ends[ends >= 0]
-        amplitude[:, ends >= 0] += response.tension[moored].T
-        amplitude[:, ends >= 0] *= response.tension_scale[moored]
+        ends, wanted = tension_names(len(response.tension) // 2), tuple(names or outputs.names)
+        amplitude += reindex(response.tension.T, ends, wanted)
+        amplitude *= 1 + reindex(response.tension_scale - 1, ends, wanted)
     return _to_time(amplitude.T, response.samples).T
 
 

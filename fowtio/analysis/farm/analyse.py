@@ -39,8 +39,9 @@ from model.dynamics.settings import Settings
 from model.environment.airy import wavenumber
 from model.frequencies import Peak
 from model.hydro.qtf import QTF
-from model.loads.channels import channel_response, line_tensions, response_spectra
+from model.loads.channels import channel_response, force_outputs, response_spectra
 from model.loads.statistics import Statistics, channel_spectra, join, statistics
+from model.mooring.channels import anchor_channels, fairlead_channels, tension_names
 from model.system.assemble import MeanPosition, System
 from model.system.closed_loop import RotorSimulation
 from model.system.farm import FarmPosition, farm_equilibrium, farm_modes, farm_response
@@ -313,14 +314,16 @@ def _tensions(
     spectra = [np.zeros((phases[0].shape[1], 0))]
     for group, state, response in zip(position.groups, position.states, responses, strict=True):
         stiffness = position.stiffness_of(group.dofs)
-        outputs = line_tensions(group.system, state, group.dofs, stiffness, group.lines + 1)
+        tensions = fairlead_channels(group.system, state, stiffness, group.lines + 1)
+        tensions += anchor_channels(state, group.lines + 1)
+        outputs = force_outputs(tensions, group.dofs, group.dofs)
         channels = channel_response(outputs, response)
         found.append(statistics(outputs, response, settings.duration, counted=settings.counted))
         transfers.append(channels.transfer * phases[group.floaters[0]])
         spectra.append(response_spectra(channels, response))
     every = join(found) if found else None
     count = sum(len(group.lines) for group in position.groups)
-    names = [f"{end}[{k}]" for end in ("T", "T_a") for k in range(1, count + 1)]
+    names = tension_names(count)
     order = list(map(every.index, names)) if every else []
     return {
         "tensions": every and every.select(names),

@@ -1,0 +1,83 @@
+"""The tensions at both ends of the mooring lines as channels."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+import numpy as np
+
+from model.dynamics.channels import ForceChannels
+from model.dynamics.dofs import Dofs
+from model.dynamics.force import Channel
+from model.mooring.dynamic import LineResponse, at_frequencies
+from model.mooring.quasi_static import MeanRestoring
+from model.mooring.system import MooringState, MooringSystem, mooring_state
+
+
+def tension_names(count: int, numbers: Iterable[int] = ()) -> tuple[str, ...]:
+    """Return T[k] for all fairleads, then T_a[k] for all anchors; by default k counts from 1."""
+    numbers = list(numbers) or range(1, count + 1)
+    return tuple(f"{end}[{k}]" for end in ("T", "T_a") for k in numbers)
+
+
+def is_tension(names: Sequence[str]) -> np.ndarray:
+    """Return whether each channel (c,) is the tension of a mooring line."""
+    return np.array([name.startswith(("T[", "T_a[")) for name in names], dtype=bool)
+
+
+def fairlead_channels(
+    system: MooringSystem, state: MooringState, stiffness: np.ndarray, numbers: Iterable[int] = ()
+) -> list[Channel]:
+    """Return the tensions T[k] in still water, over the d motions of the floaters.
+
+    The stiffness (d, d) is that of all forces, and zero for locked motions.
+    """
+    names = tension_names(len(state.fairlead_tension), numbers)
+    curvatures = _tension_curvature(system, state, stiffness)
+    lines = zip(names, state.fairlead_tension, state.tension_gradient, curvatures, strict=False)
+    return [Channel(name, "N", mean, row, curvature=bend) for name, mean, row, bend in lines]
+
+
+def anchor_channels(state: MooringState, numbers: Iterable[int] = ()) -> list[Channel]:
+    """Return the tensions T_a[k] in still water, over the d motions of the floaters."""
+    count = len(state.anchor_tension)
+    names = tension_names(count, numbers)[count:]
+    lines = zip(names, state.anchor_tension, state.anchor_tension_gradient, strict=True)
+    return [Channel(name, "N", mean, row) for name, mean, row in lines]
+
+
+def solved_tensions(
+    restoring: MeanRestoring, lines: LineResponse | None, dofs: Dofs, numbers: Iterable[int] = ()
+) -> ForceChannels:
+    """Return the tensions in a sea, from the results of the quasi-static and the dynamic force."""
+    shape = restoring.tension.shape
+    names = tension_names(shape[-1] // 2, numbers)
+    if lines is None:
+        return ForceChannels(names, dofs, restoring.tension, restoring.gradient, np.ones(shape))
+
+    def dynamic(rows: np.ndarray, omega: np.ndarray) -> np.ndarray:
+        ends = lines.tension.reshape(*shape, *lines.tension.shape[-2:])
+        return ends[..., rows, :, :] @ at_frequencies(lines.omega, omega)
+
+    nonlinearity = lines.nonlinearity.reshape(shape)
+    return ForceChannels(names, dofs, restoring.tension, restoring.gradient, nonlinearity, dynamic)
+
+
+def _tension_curvature(
+    system: MooringSystem, state: MooringState, stiffness: np.ndarray
+) -> np.ndarray:
+    """Return the second derivatives (l, d, d) of the fairlead tensions, by central differences.
+
+    Where lines pull a floater down as it moves aside, heave, roll and pitch follow: tension legs
+    keep their tension.
+    """
+    d, motion = system.motions, np.arange(system.motions) % 6
+    steps = np.diag(np.where(motion < 3, 0.1, 0.002))  # m, rad
+    sides = mooring_state(system, state.offset + np.stack([-steps, steps]))
+    size = 2 * np.diag(steps)[:, None, None]
+    bend = (np.diff(sides.tension_gradient, axis=0)[0] / size).transpose(1, 2, 0)
+    pull = -(np.diff(sides.stiffness, axis=0)[0] / size).transpose(1, 2, 0)
+    rows = np.flatnonzero(np.isin(motion, [2, 3, 4]) & (np.diag(stiffness) != 0))
+    moved = np.linalg.solve(stiffness[np.ix_(rows, rows)], pull[rows].reshape(len(rows), d * d))
+    bend = bend + np.tensordot(state.tension_gradient[:, rows], moved.reshape(-1, d, d), 1)
+    return (bend + bend.swapaxes(1, 2)) / 2
