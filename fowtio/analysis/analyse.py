@@ -38,7 +38,6 @@ from fowtio.analysis.turbine.parked import ParkedTurbine
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase, Parked
-from model.aeroelastic.stability import blade_damping
 from model.dynamics.excitation import Excitation, wave_headings
 from model.dynamics.force import ConstantMatrices, widen
 from model.dynamics.settings import Settings
@@ -120,13 +119,13 @@ def locked_rotors(point: OperatingPoint) -> list[Parked]:
     In steady wind there are none, because the averaged model has the mean loads of each azimuth.
     One blade stands where its damping is lowest, because a stalled blade vibrates most.
     """
-    turbine, parked = point.system.aeroelastic, point.operation.parked
-    if turbine is None or parked is None or turbine.turbulence is None:
+    turbine, parked = point.system.linear_turbine, point.operation.parked
+    if parked is None or turbine.turbulence is None or turbine.idling:
         return []
-    if turbine.locked or turbine.idling:
+    if (blade := turbine.least_damped_blade) is None:
         return []
-    first = turbine.kinematics.azimuth[blade_damping(turbine.aerodynamic).round(6).argmin()]
-    step = 2 * np.pi / (ROTOR_POSITIONS * turbine.kinematics.structure.rotor.blades)
+    first, _ = blade
+    step = 2 * np.pi / (ROTOR_POSITIONS * turbine.structure.rotor.blades)
     return [replace(parked, azimuth=first + k * step) for k in range(ROTOR_POSITIONS)]
 
 

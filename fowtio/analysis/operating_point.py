@@ -29,7 +29,7 @@ from model.conventions import PLATFORM_DOFS, dof_unit
 from model.describe import brief_repr
 from model.drag.elements import steady_drag
 from model.dynamics.dofs import reindex
-from model.dynamics.excitation import Excitation, input_spectra
+from model.dynamics.excitation import Excitation
 from model.dynamics.force import ConstantMatrices, widen
 from model.dynamics.settings import Settings
 from model.environment.current import Current, current_velocity
@@ -49,7 +49,7 @@ from model.loads.sections import with_extras
 from model.rotor.closed_loop import RotorInWind
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 from model.rotor.response import ROTOR_SIGNALS, mounted_response, with_idle_dofs
-from model.structure.channels import CYCLIC_ROWS, OTHER_BLADES, TurbineChannels, matrix_channels
+from model.structure.channels import CYCLIC_ROWS, OTHER_BLADES, TurbineChannels
 from model.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,
@@ -57,6 +57,7 @@ from model.structure.contributions import (
 )
 from model.structure.dampers import damper_contributions
 from model.structure.frame import with_platform
+from model.structure.interface import MatrixTurbine
 from model.structure.locked import constrained_dofs, constraint_contribution
 from model.structure.matrices import nacelle_motion
 from model.structure.turbine import TurbineMatrices, TurbineStructure, mounted
@@ -197,7 +198,7 @@ class OperatingPoint:
         """The rotor of the closed-loop simulation, in the wind that the heeled turbine meets."""
         assert self.controlled is not None
         wind, system = self.controlled.in_wind, self.system
-        if system.aeroelastic is not None or system.rotor is None:
+        if self.mounted_turbine.displaced or system.rotor is None:  # it is linearised at its heel
             return wind
         linearised = reindex(self.turbine.point, self.turbine.dofs, system.dofs)
         factor = system.rotor.nacelle.axial_wind(system.dofs, self.mean.offset - linearised)
@@ -207,21 +208,12 @@ class OperatingPoint:
         self, omega: np.ndarray, seas: Sequence[SeaState], headings: Sequence[float] | None = None
     ) -> Excitation:
         """Return the `input_spectra` of seas and of this wind at frequencies (n,) [rad/s]."""
-        turbine = self.system.aeroelastic
-        if turbine is None:
-            return input_spectra(omega, seas, self.wind, headings=headings, rotor=self.rotor)
-        waves = input_spectra(omega, seas, headings=headings)
-        if turbine.air is None:
-            return waves
-        spectra, loads = turbine.wind_inputs(waves.omega)
-        return replace(
-            waves, wind_spectrum=spectra[0], turbulence_spectra=spectra[1:], wind_loads=loads
-        )
+        return self.system.linear_turbine.excitation(omega, seas, self.wind, headings)
 
     def rotating(self, response: Response) -> RotatingLoads | None:
         """Return what the rotation adds to the `outputs`; None for a locked rotor or matrices."""
-        turbine = self.system.aeroelastic
-        if turbine is None or turbine.locked:
+        turbine = self.system.linear_turbine
+        if not turbine.rotates:
             return None
         return rotating_loads(turbine, self.outputs, self.cyclic, response)
 
@@ -411,14 +403,9 @@ def _with_channels(
     found: Sequence[_Balanced],
 ) -> Iterator[OperatingPoint]:
     """Yield the operating points of floaters in equilibrium under the same turbine."""
-    model, point = models[0], found[0][0]
-    structure, shared = _structure(model, operation, point), None
-    if point.aeroelastic is None:
-        sections, known = model.options.extras.tower_sections, not model.equivalent_structure
-        shared = matrix_channels(point.matrices, structure, sections, tower=known)
     for model, (point, upright, mean) in zip(models, found, strict=True):
-        system, turbine = in_mean_position(upright, mean), point.aeroelastic or shared
-        assert turbine is not None
+        system, turbine = in_mean_position(upright, mean), point.linear_turbine
+        structure = turbine.structure
         outputs = linear_outputs(system, mean, turbine, model.reference_point)
         outputs = with_extras(outputs, system, mean, structure, model.options.extras)
         yield OperatingPoint(
@@ -496,7 +483,8 @@ def _mounted(
     model: Model, operation: Operation, point: TurbinePoint, wind: WindState | None
 ) -> TurbinePoint:
     """Return upright matrices in the platform's frame, with their sampling of the wind."""
-    structure, controlled = _structure(model, operation, point), point.controlled
+    structure = model.yawed(operation.parked.yaw_error if operation.parked else 0.0)
+    controlled = point.controlled
     turbine, heading = point.matrices, operation.wind_heading
     if operation.parked is None and operation.wind_speed > 0:
         point = in_turbulence(model, point, wind)
@@ -510,13 +498,10 @@ def _mounted(
         turbine = replace(turbine, sampling=rotor)
     if controlled is not None:
         controlled = replace(controlled, response=mounted_response(controlled.response, frame))
-    return replace(point, matrices=mounted(turbine, frame), controlled=controlled)
-
-
-def _structure(model: Model, operation: Operation, point: TurbinePoint) -> TurbineStructure:
-    if point.aeroelastic is not None:
-        return point.aeroelastic.kinematics.structure
-    return model.yawed(operation.parked.yaw_error if operation.parked else 0.0)
+    turbine = mounted(turbine, frame)
+    sections = model.options.extras.tower_sections
+    whole = MatrixTurbine(turbine, structure, sections, tower=not model.equivalent_structure)
+    return replace(point, matrices=turbine, mounted=whole, controlled=controlled)
 
 
 @contextmanager
@@ -534,8 +519,8 @@ def _as_model_error(model: Model, *, mooring: bool = False) -> Iterator[None]:
 
 def _system(model: Model, operation: Operation, point: TurbinePoint) -> System:
     """Assemble the equations of motion with a mounted turbine."""
-    structure, turbine = _structure(model, operation, point), point.matrices
-    angles = turbine.point[3:6] if point.aeroelastic else np.zeros(3)
+    structure, turbine = point.linear_turbine.structure, point.matrices
+    angles = point.linear_turbine.heel
     if model.closed_loop:  # the same channels in all load cases
         idle = [name for name in ROTOR_SIGNALS if name not in turbine.dofs]
         turbine = with_idle_dofs(turbine, idle, np.zeros(len(idle)))
@@ -590,7 +575,7 @@ def _system(model: Model, operation: Operation, point: TurbinePoint) -> System:
         surface_drag=model.surface_drag,
         constrained=values,
         dampers=moving,
-        aeroelastic=point.aeroelastic,
+        linear_turbine=point.linear_turbine,
     )
     return system if profile is None else _with_surface_current(system, profile, model.doppler)
 

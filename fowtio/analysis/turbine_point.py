@@ -9,12 +9,12 @@ import numpy as np
 
 from fowtio.alerts import Alert
 from model.aero.performance import RotorPerformance, performance_in_turbulence
-from model.aeroelastic.turbine import AeroelasticTurbine
 from model.describe import brief_repr
 from model.dynamics.force import ConstantMatrices
 from model.rotor.closed_loop import RotorInWind
 from model.rotor.response import RotorResponse
 from model.rotor.simulation import ControlledRotor
+from model.structure.interface import LinearTurbine
 from model.structure.turbine import TurbineMatrices
 
 
@@ -71,9 +71,9 @@ class TurbinePoint:
     Attributes
     ----------
     matrices : TurbineMatrices
-        In the platform's frame if they are `aeroelastic`; otherwise upright, with the wind along x.
-    aeroelastic : AeroelasticTurbine or None
-        None for linearisation files and rotor tables.
+        In the platform's frame if they are `mounted`; otherwise upright, with the wind along x.
+    mounted : LinearTurbine or None
+        The turbine on the floater; None until upright matrices are mounted.
     displaced : callable or None
         Returns the turbine linearised about another position, given by degree of freedom.
     notes : tuple of str or Alert
@@ -91,7 +91,13 @@ class TurbinePoint:
     subtracted_parts: tuple[ConstantMatrices, ...] = ()
     shear: float = 0.0
     controlled: ControlledPoint | None = None
-    aeroelastic: AeroelasticTurbine | None = None
+    mounted: LinearTurbine | None = None
     displaced: Callable[[Mapping[str, float]], TurbinePoint] | None = None
 
     __repr__ = brief_repr
+
+    @property
+    def linear_turbine(self) -> LinearTurbine:
+        """The turbine, which must be mounted."""
+        assert self.mounted is not None
+        return self.mounted

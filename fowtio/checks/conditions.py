@@ -112,7 +112,7 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
 def _large_yaw_error(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """At 25°, σ of the power is 5 % above that of OpenFAST (docs/validation/differential.md)."""
     error = np.degrees(point.operation.yaw_error)
-    if point.controlled is not None and point.system.aeroelastic is not None and abs(error) > 20.01:
+    if point.controlled and point.system.linear_turbine.loads_blades and abs(error) > 20.01:
         yield (
             f"The yaw error is {error:g}° (YawError, or PropagationDir and NacYaw or YawNeut of a "
             "deck). The controller is simulated with an aligned rotor in a wind that gives the "

@@ -12,7 +12,6 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.checks.hull import basin_scale, draft
 from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label
-from model.aeroelastic.stability import blade_damping
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.equilibrium import static_terms
 from model.dynamics.modes import leading_dof
@@ -169,20 +168,19 @@ def is_rotor_mode(name: str) -> bool:
 )
 def _rotor_damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """The modes of a rotor that is not locked are averages, so each azimuth is checked as well."""
-    modes, turbine, where = point.modes, point.system.aeroelastic, point.label.lower()
+    modes, turbine, where = point.modes, point.system.linear_turbine, point.label.lower()
     ratios = np.where([is_rotor_mode(name) for name in modes.names], modes.damping_ratio, 0.0)
     if ratios.min(initial=0.0) < -1e-4:
         yield (
             f"The mode '{dof_label(modes.names[ratios.argmin()])}' is unstable: its damping is "
             f"{100 * ratios.min():.2g} % of critical ({where})."
         )
-    elif turbine and turbine.air and not (turbine.air.operating or turbine.locked):
-        ratios = blade_damping(turbine.aerodynamic)
-        if ratios.min() < 0:
-            azimuth = np.degrees(turbine.kinematics.azimuth[ratios.argmin()])
+    elif blade := turbine.least_damped_blade:
+        azimuth, ratio = np.degrees(blade[0]), blade[1]
+        if ratio < 0:
             yield (
                 f"A blade at an azimuth of {azimuth:.0f}° vibrates in stalled flow: its damping is "
-                f"{100 * ratios.min():.2g} % of critical ({where})."
+                f"{100 * ratio:.2g} % of critical ({where})."
             )
 
 

@@ -156,9 +156,7 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
         change = 1 - np.sqrt(1 - part / variance * DAMPING_MARGIN / (ratios + DAMPING_MARGIN))
         found.append((change[k := change.argmax()], outputs.names[k], natural, ratios[k]))
     change, name, natural, ratio = max(found, default=(0.0, "", 0.0, 0.0))
-    turbine = item.point.system.aeroelastic
-    stalls = turbine is not None and turbine.air is not None and not turbine.air.operating
-    if change > _SENSITIVE / (1 + stalls):
+    if change > _SENSITIVE / (2 if item.point.system.linear_turbine.stalls else 1):
         yield (
             f"The resonance at {natural / 2 / np.pi:.3g} Hz has a damping of {100 * ratio:.2g} % "
             f"of critical in {item.case.name!r}. Another {100 * DAMPING_MARGIN:g} % would reduce σ "

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-import numpy as np
-
 from fowtio.alerts import INFO, WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, turbine_model
@@ -52,10 +50,7 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 @check("point", "turbulent_wake", WARNING, _SIMULATE)
 def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Beyond this induction the thrust follows an empirical relation, on which codes differ."""
-    turbine = point.system.aeroelastic
-    if turbine is None or turbine.air is None or not turbine.air.operating:
-        return
-    if (induction := turbine.aerodynamic.lull_induction) > TURBULENT_WAKE:
+    if (induction := point.system.linear_turbine.lull_induction) > TURBULENT_WAKE:
         yield (
             f"The axial induction reaches {induction:.2f} in the lulls of the wind "
             f"({point.label.lower()}), so the rotor enters the turbulent wake state. The mean "
@@ -66,13 +61,7 @@ def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 @check("point", "idling_at_rest", WARNING, "Add a load case with Turbine parked and no Azimuth.")
 def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """A rotor stops where its torque changes sign; the model averages over a revolution."""
-    turbine = point.system.aeroelastic
-    if turbine is None or not turbine.idling:
-        return
-    loads = turbine.periodic[1]
-    row, speed = turbine.dofs.index("rotor_speed"), abs(turbine.state.rotor_speed)
-    variation = np.abs(loads[:, row]).sum() / turbine.loads.stiffness[row, row]
-    if abs(variation) > speed:
+    if point.system.linear_turbine.may_stop:
         yield (
             f"The torque of the idling rotor changes sign with the azimuth ({point.label.lower()}),"
             " so the rotor can come to rest at one azimuth. The results are averaged over all "

@@ -79,8 +79,7 @@ _BEYOND_REACH, _WIDEST = 1.5, 60.0  # extent of the table of tensions over the l
 
 def longest_part(point: OperatingPoint) -> float:
     """Return the longest part [s] of a step. An elastic rotor in wind needs the shorter one."""
-    elastic = point.system.aeroelastic is not None and point.wind_speed > 0
-    return ELASTIC_PART if elastic else LARGEST_PART
+    return ELASTIC_PART if point.system.linear_turbine.loads_blades else LARGEST_PART
 
 
 def hold_gain(omega: np.ndarray, point: OperatingPoint) -> np.ndarray:
@@ -280,7 +279,8 @@ def turbulent_loads(reduction: Reduction, spectra: Excitation) -> np.ndarray:
     equations, omega = reduction.equations, spectra.omega
     steady = np.tile(equations.steady_wind_loads + 0j, (len(omega), 1, 1))
     loads = steady.copy()
-    if (turbine := equations.system.aeroelastic) is not None and spectra.wind_loads is not None:
+    if spectra.wind_loads is not None:
+        turbine = equations.system.linear_turbine
         forces = reindex(
             spectra.wind_loads[:, : len(turbine.dofs)], turbine.dofs, equations.dofs, 1
         )
@@ -342,19 +342,16 @@ def _in_turbulence(result: LoadCaseResult) -> tuple[OperatingPoint, float]:
     if intensity := turbulence_intensity(result.case, model.options):
         return point, intensity
     wind, system = nominal_wind(model, point.wind_speed), point.system
-    if system.aeroelastic is not None:
-        grid = wind_grid(point.structure, result.settings)
-        system = replace(
-            system, aeroelastic=replace(system.aeroelastic, turbulence=wind, grid=grid)
-        )
+    turbine = system.linear_turbine.in_turbulence(wind, wind_grid(point.structure, result.settings))
+    system = replace(system, linear_turbine=turbine)
     return replace(point, wind=wind, system=system), _NOMINAL_INTENSITY
 
 
 def _periodic(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
     """Table of the periodic loads of a rotor that turns, up to `NOISE_TOP`."""
-    turbines = [t for each in solved if (t := each.equations.system.aeroelastic) and not t.locked]
-    speed = np.array([turbine.state.rotor_speed for turbine in turbines])
-    if len(turbines) < len(solved) or not speed.all():
+    turbines = [case.equations.system.linear_turbine for case in solved]
+    speed = np.array([turbine.matrices.rotor_speed for turbine in turbines])
+    if not (speed.all() and all(turbine.rotates for turbine in turbines)):
         return None
     orders, amplitudes = turbines[0].periodic[0], []
     for each, turbine in zip(solved, turbines, strict=True):
@@ -364,8 +361,10 @@ def _periodic(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
         if "rotor_speed" not in equations.moving and "rotor_speed" in equations.dofs:
             k = equations.dofs.index("rotor_speed")  # its ripple has inertial loads
             by_rate = np.append(-equations.damping[:, k], equations.outputs.velocity[:, k])
-            loads = loads + np.outer(1j * orders * turbine.state.rotor_speed * loads[:, k], by_rate)
-        frequency = np.minimum(orders * abs(turbine.state.rotor_speed), 2 * np.pi * NOISE_TOP)
+            loads = loads + np.outer(
+                1j * orders * turbine.matrices.rotor_speed * loads[:, k], by_rate
+            )
+        frequency = np.minimum(orders * abs(turbine.matrices.rotor_speed), 2 * np.pi * NOISE_TOP)
         amplitudes.append(loads / hold_gain(frequency, each.result.point)[:, None])
     amplitude, resolved = np.stack(amplitudes), orders * np.abs(speed).max() < 2 * np.pi * NOISE_TOP
     used, cyclic = np.ravel(amplitude.any(axis=(0, 1))), solved[0].result.point.cyclic.names

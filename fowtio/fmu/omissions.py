@@ -78,7 +78,7 @@ def _in_waves(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple
 
 
 def _in_forces(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple[str, str]]:
-    point, turbine = result.point, result.point.system.aeroelastic
+    point, turbine = result.point, result.point.system.linear_turbine
     forces = ["the mooring stiffness"] * (result.model.mooring is not None)
     forces += ["the forces of the dynamic lines"] * (result.response.lines is not None)
     forces += [f"the force {force.name!r}" for force in result.model.forces]
@@ -86,5 +86,5 @@ def _in_forces(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tupl
         yield INFO, f"keeps {', '.join(forces)} as linearised in the sea of its load case"
     if point.wind is not None and "turbulence" not in groups:
         yield WARNING, "has no turbulence inside, so it lacks the loads of rotational sampling"
-    if turbine is not None and not turbine.locked and not turbine.state.rotor_speed:
+    if turbine.rotates and not turbine.matrices.rotor_speed:
         yield INFO, "has the root moments of the resting rotor as means over its blades"

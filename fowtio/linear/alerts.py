@@ -90,13 +90,13 @@ def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> 
         terms.append("slow-drift and sum-frequency wave forces")
     if result.rotor is not None:
         terms.append("the nonlinear part of the rotor response, which analyse adds to wind RAOs")
-    if (turbine := result.point.system.aeroelastic) is not None:
-        if not turbine.locked:
-            terms.append("periodic loads and the root moments of a single blade")
-        if turbine.turbulence is not None:
-            terms.append("turbulence other than uniform wind and linear shear")
-        if turbine.has_lag and turbine.signals is None:
-            terms.append("unsteady aerodynamics in the response to blade pitch")
+    turbine = result.point.system.linear_turbine
+    if turbine.rotates:
+        terms.append("periodic loads and the root moments of a single blade")
+    if turbine.turbulence is not None:
+        terms.append("turbulence other than uniform wind and linear shear")
+    if turbine.has_lag and result.point.controlled is None:
+        terms.append("unsteady aerodynamics in the response to blade pitch")
     if any(sea.spreading for sea in result.case.seas):
         terms.append("directional spreading")
     text = f"The state space omits {'; '.join(terms)}."

@@ -226,8 +226,7 @@ def _reference(
         solved = np.moveaxis(channels.transfer, -1, 0)
         reference[..., :m] = solved[..., columns[:m]]
         first = int(result.rotor is not None)  # see RotorResponse.to_wind, which is not linear
-        turbine = result.point.system.aeroelastic
-        if turbine is not None and turbine.turbulence is not None:
+        if result.point.system.linear_turbine.turbulence is not None:
             winds = 0  # the inputs of `analyse` include the turbulence that is correlated with them
         for k in range(first, min(winds, solved.shape[2] - channels.headings)):
             reference[..., m + k] = solved[..., channels.headings + k]

@@ -10,7 +10,6 @@ from fowtio.analysis.operating_point import turbine_model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from model.blocks import Block, Signals, connect
-from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.reduce.equations import SENSED, LinearEquations, motion_signals
 from model.reduce.reduction import Reduction, generator_speed
@@ -135,9 +134,7 @@ def _in_matrices(result: LoadCaseResult, equations: LinearEquations, closed: boo
 def _turbine_load(result: LoadCaseResult, force: np.ndarray) -> np.ndarray:
     """Return the load (q + c,) of a control force on the degrees of freedom of the turbine."""
     point, dofs = result.point, result.point.turbine.dofs
-    if (turbine := point.system.aeroelastic) is not None:  # its only control is the blade pitch
-        direct = point.outputs.of_turbine(turbine.by_pitch[:, None])[:, 0]
-    else:
-        sections = point.turbine_channels.transfer @ reindex(force, dofs, PLATFORM_DOFS)
-        direct = reindex(sections, point.turbine_channels.names, point.outputs.names)
+    turbine = point.system.linear_turbine
+    rows = turbine.control_loads(reindex(force, dofs, turbine.dofs))
+    direct = point.outputs.of_turbine(rows[:, None])[:, 0]
     return np.append(reindex(force, dofs, point.system.dofs), direct)

@@ -19,8 +19,8 @@ from model.dynamics.modes import WHIRLS
 from model.frequencies import integration_weights
 from model.loads.channels import ChannelResponse, channel_response, linear_outputs, response_spectra
 from model.rotor.response import ROTOR_SIGNALS
-from model.structure.channels import matrix_channels
 from model.structure.contributions import turbine_contribution
+from model.structure.interface import MatrixTurbine
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import condense
 from model.system.assemble import assemble, equilibrium
@@ -125,7 +125,9 @@ def compare_flexible_rotor(
         None unless a turbine from linearisation files keeps blades or drivetrain in open loop.
     """
     held = (i for i in loads if not {*ROTOR_SIGNALS} & {*i.point.system.dofs})
-    item = next((i for i in held if not i.point.system.aeroelastic and _rotor_dofs(i.point)), None)
+    item = next(
+        (i for i in held if i.point.system.linear_turbine.condensed and _rotor_dofs(i.point)), None
+    )
     if item is None:
         return None
     full, drive = item.channels, item.response.excitation
@@ -212,7 +214,7 @@ def _condensed(assembly: Assembly, item: LoadCaseResult) -> tuple[ChannelRespons
     mean = equilibrium(smaller)
     drive, options = item.response.excitation, assembly.model.options
     response = solve(smaller, mean, drive, item.solver_settings, drag=options.drag_model)
-    rows = matrix_channels(turbine, point.structure, (), tower=False)
+    rows = MatrixTurbine(turbine, point.structure, tower=False)
     outputs = linear_outputs(smaller, mean, rows, assembly.model.reference_point)
     channels = channel_response(outputs, response)
     return channels, response_spectra(channels, response)

@@ -9,8 +9,10 @@ the loads of the blade elements, so that nothing is counted twice.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from typing import Self
 
 import numpy as np
 from numpy.typing import NDArray
@@ -18,18 +20,21 @@ from numpy.typing import NDArray
 from model import fourier
 from model.aeroelastic.aerodynamics import AerodynamicLoads, Airflow
 from model.aeroelastic.lag import Lag
+from model.aeroelastic.stability import blade_damping
 from model.aeroelastic.turbulence import TurbulentLoads
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.dofs import reindex
-from model.dynamics.excitation import WIND_INPUTS
+from model.dynamics.excitation import WIND_INPUTS, Excitation, input_spectra
 from model.dynamics.motion import real_product
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, loaded_radii
+from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.environment.wind_grid import WindGrid
 from model.frequencies import cached_by_grid
 from model.rotor.response import ROTOR_SIGNALS, NacelleMotion
 from model.structure.channels import TurbineChannels, turbine_channels
+from model.structure.interface import LinearTurbine
 from model.structure.kinematics import (
     COORDINATES,
     DRIVETRAIN,
@@ -40,7 +45,7 @@ from model.structure.kinematics import (
     Kinematics,
 )
 from model.structure.loads import LinearLoads, MeanState, blade_weight, structural_loads
-from model.structure.turbine import ControlInputs, TurbineMatrices
+from model.structure.turbine import ControlInputs, TurbineMatrices, TurbineStructure
 
 AZIMUTHS = 12  # of a revolution; twice as many change no statistic of the scorecard by 0.4 %
 _HARMONICS = 6  # multiples of the blade-passing frequency among the periodic loads
@@ -54,8 +59,8 @@ def rotor_azimuths(blades: int, azimuth: float | None) -> NDArray:
 
 
 @dataclass(frozen=True, eq=False)
-class AeroelasticTurbine:
-    """The turbine, linearised about a mean state.
+class AeroelasticTurbine(LinearTurbine):
+    """The turbine with blade elements, linearised about a mean state.
 
     Attributes
     ----------
@@ -79,6 +84,7 @@ class AeroelasticTurbine:
     grid: WindGrid | None = None
     speed_std: float = 0.0
 
+    condensed = False
     __repr__ = brief_repr
 
     @property
@@ -90,6 +96,59 @@ class AeroelasticTurbine:
     def locked(self) -> bool:
         """Whether the rotor rests at a known azimuth."""
         return self.kinematics.locked
+
+    @property
+    def rotates(self) -> bool:
+        """Whether the rotor is averaged over the azimuth."""
+        return not self.locked
+
+    @property
+    def structure(self) -> TurbineStructure:
+        """That of the mean state."""
+        return self.kinematics.structure
+
+    @property
+    def heel(self) -> NDArray:
+        """Roll, pitch and yaw (3,) of the platform in the mean state [rad]."""
+        return self.state.coordinates[3:6]
+
+    @property
+    def loads_blades(self) -> bool:
+        """Whether the turbine stands in wind."""
+        return self.air is not None
+
+    @property
+    def operating(self) -> bool:
+        """Whether the rotor produces power."""
+        return self.air is not None and self.air.operating
+
+    @property
+    def stalls(self) -> bool:
+        """Whether the rotor is parked or idles in wind."""
+        return self.loads_blades and not self.operating
+
+    @property
+    def lull_induction(self) -> float:
+        """See `AerodynamicLoads.lull_induction`; zero unless the rotor operates."""
+        return self.aerodynamic.lull_induction if self.operating else 0.0
+
+    @property
+    def least_damped_blade(self) -> tuple[float, float] | None:
+        """Azimuth [rad] and damping ratio at the minimum of `blade_damping`."""
+        if self.locked or not self.stalls:
+            return None
+        ratios = blade_damping(self.aerodynamic)
+        k = ratios.round(6).argmin()  # rounding errors must not decide between equal azimuths
+        return self.kinematics.azimuth[k], ratios[k]
+
+    @property
+    def may_stop(self) -> bool:
+        """Whether the periodic torque of an idling rotor exceeds that which its speed balances."""
+        if not self.idling:
+            return False
+        k = self.dofs.index(_SPEED)
+        variation = np.abs(self.periodic[1][:, k]).sum() / self.loads.stiffness[k, k]
+        return abs(variation) > abs(self.state.rotor_speed)
 
     @cached_property
     def dofs(self) -> tuple[str, ...]:
@@ -145,7 +204,7 @@ class AeroelasticTurbine:
             total = total + self.aerodynamic.rotor + self.aerodynamic.tower
         stiffness, force = total.stiffness @ position + total.damping @ velocity, total.force.copy()
         if self.signals is not None:
-            ratio = self.kinematics.structure.drivetrain.torque_ratio
+            ratio = self.structure.drivetrain.torque_ratio
             stiffness[GENERATOR] += ratio * self._unit(_TORQUE)
             force[GENERATOR] -= ratio * self.signals[ROTOR_SIGNALS.index(_TORQUE)]
         damping = total.damping @ rates + total.mass @ velocity
@@ -234,12 +293,21 @@ class AeroelasticTurbine:
         return np.array([known[dof] for dof in self.dofs])
 
     @cached_property
-    def wind(self) -> NDArray:
+    def wind_loads(self) -> NDArray:
         """Rows (q + c, 4) per unit of the wind inputs, without lags and at constant signals."""
         if self.air is None:
             return np.zeros((len(self._rows), WIND_INPUTS))
         thrust = self._by_wind[0] * np.eye(WIND_INPUTS)[0]
         return self._less_thrust(np.add(*self.aerodynamic.wind_loads), thrust)
+
+    @property
+    def wind_forces(self) -> NDArray:
+        """The rows (q, 4) of the degrees of freedom in `wind_loads`."""
+        return self.wind_loads[: len(self.dofs)]
+
+    def control_loads(self, force: NDArray) -> NDArray:
+        """Return the rows (q + c,) of the blade pitch, which is the only control input."""
+        return self.by_pitch
 
     @property
     def by_pitch(self) -> NDArray:
@@ -257,9 +325,9 @@ class AeroelasticTurbine:
     @cached_property
     def matrices(self) -> TurbineMatrices:
         """The constant matrices of the degrees of freedom."""
-        q, loads, structure = len(self.dofs), self.loads, self.kinematics.structure
+        q, loads, structure = len(self.dofs), self.loads, self.structure
         controls = None
-        if self.air is not None and self.air.operating and self.signals is None:
+        if self.operating and self.signals is None:
             controls = ControlInputs.of_pitch(self.state.coordinates[PITCH], self.by_pitch[:q])
         return TurbineMatrices(
             dofs=self.dofs,
@@ -268,8 +336,8 @@ class AeroelasticTurbine:
             stiffness=loads.stiffness[:q],
             force=loads.force[:q],
             point=self.point,
-            wind_force=self.wind[:q, 0],
-            gradient_force=self.wind[:q, 2:].T,
+            wind_force=self.wind_loads[:q, 0],
+            gradient_force=self.wind_loads[:q, 2:].T,
             wind_speed=self.air.wind.speed if self.air else 0.0,
             rotor_speed=self.state.rotor_speed,
             source="structural data of the deck" + ", blades and tower in the air" * bool(self.air),
@@ -280,7 +348,7 @@ class AeroelasticTurbine:
 
     def _sampling(self) -> RotorSensitivity | ParkedSensitivity:
         """Return the weights of the wind in the longitudinal load, for filters of the hub wind."""
-        air, rotor = self.aerodynamic, self.kinematics.structure.rotor
+        air, rotor = self.aerodynamic, self.structure.rotor
         blade, axes = air.air.aerodynamics.blade, air.air.wind.axes
         if air.air.operating:
             radius, step = loaded_radii(rotor.diameter / 2)
@@ -404,10 +472,39 @@ class AeroelasticTurbine:
                 blades = self._balanced(blades, self._by_wind[1] * first)
         return spectra, self._less_thrust(blades + tower, self._by_wind[0] * first)
 
+    def excitation(
+        self,
+        omega: NDArray,
+        seas: Sequence[SeaState],
+        wind: WindState | None,
+        headings: Sequence[float] | None = None,
+    ) -> Excitation:
+        """Return the spectra of seas and of the `wind_inputs`, which are those of `turbulence`."""
+        waves = input_spectra(omega, seas, headings=headings)
+        if self.air is None:
+            return waves
+        spectra, loads = self.wind_inputs(waves.omega)
+        return replace(
+            waves, wind_spectrum=spectra[0], turbulence_spectra=spectra[1:], wind_loads=loads
+        )
+
+    def in_turbulence(self, wind: WindState, grid: WindGrid) -> Self:
+        """Return the turbine with the same mean state in another turbulent wind."""
+        return replace(self, turbulence=wind, grid=grid)
+
+    @cached_property
+    def _in_steady_wind(self) -> Self:
+        return replace(self, turbulence=None)
+
+    def wind_lag(self, omega: NDArray) -> NDArray:
+        """Return the rows (n, q + c, 4) that `wind_loads` lacks, at omega [rad/s]."""
+        # In turbulence, the loads of an input include those of all that is correlated with it.
+        return self._in_steady_wind.wind_inputs(omega)[1] - self.wind_loads
+
     @cached_property
     def periodic(self) -> tuple[NDArray, NDArray]:
         """Orders (k,) and complex amplitudes (k, q + c) of the loads, by the azimuth of blade 1."""
-        rotor, weight = (self.kinematics.structure.rotor, blade_weight(self.state, self.state.pose))
+        rotor, weight = (self.structure.rotor, blade_weight(self.state, self.state.pose))
         orders = np.arange(1, _HARMONICS * rotor.blades + 1)
         phases = np.exp(2j * np.pi / rotor.blades * np.outer(orders, range(rotor.blades)))
         equal, amplitudes = (

@@ -34,4 +34,6 @@ class ForceChannels:
 
     def among(self, names: Sequence[str]) -> tuple[np.ndarray, np.ndarray]:
         """Return the indices (r,) of these channels among others, and their own indices (r,)."""
-        return np.nonzero(np.equal.outer(np.array(names, object), np.array(self.names, object)))
+        same = np.equal.outer(np.array(names, object), np.array(self.names, object))
+        channels, rows = np.nonzero(same)
+        return channels, rows

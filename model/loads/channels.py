@@ -11,7 +11,6 @@ from typing import Any
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.aeroelastic.turbine import AeroelasticTurbine
 from model.conventions import PLATFORM_DOFS, dof_unit, euler_angles
 from model.describe import brief_repr
 from model.dynamics.dofs import Dofs, of_platform, reindex
@@ -23,8 +22,8 @@ from model.environment.airy import wavenumber
 from model.mooring.channels import fairlead_channels
 from model.mooring.dynamic import nonlinear_variance_factor
 from model.rotor.response import ROTOR_SIGNALS
-from model.structure.channels import MatrixChannels
 from model.structure.frame import displaced_point
+from model.structure.interface import LinearTurbine
 from model.structure.tower import TOWER_MODES
 from model.system.assemble import MeanPosition, System, to_platform
 from model.system.response import Response
@@ -67,7 +66,7 @@ class LinearOutputs:
     curvature : (..., c, q, q) array
         Q
     turbine_rows : (c, p) array
-        The channels per unit of the rows of an `AeroelasticTurbine`; p is 0 without one.
+        The channels per unit of the rows of a `LinearTurbine`; p is 0 without one.
     lag : callable or None
         Returns what these rows (n, p, q) add per unit motion at frequencies (n,) [rad/s].
     depth, gravity : float
@@ -191,7 +190,7 @@ class ChannelResponse:
 def linear_outputs(
     system: System,
     mean: MeanPosition,
-    turbine: AeroelasticTurbine | MatrixChannels | None = None,
+    turbine: LinearTurbine | None = None,
     reference_point: ArrayLike = (0.0, 0.0, 0.0),
 ) -> LinearOutputs:
     """Return the standard channels of a model about its mean position.
@@ -540,13 +539,11 @@ def motion_from_channels(
     return reindex(reindex(np.linalg.pinv(rows), own, tuple(dofs), 0), channels, tuple(names))
 
 
-def _turbine_outputs(
-    system: System, mean: MeanPosition, turbine: AeroelasticTurbine | MatrixChannels
-) -> LinearOutputs:
+def _turbine_outputs(system: System, mean: MeanPosition, turbine: LinearTurbine) -> LinearOutputs:
     """Return the channels of the turbine, with the loads of the dampers that move in it."""
     channels, loads, q = turbine.channels, turbine.loads, len(turbine.dofs)
     matrices = -np.stack([loads.stiffness, loads.damping, loads.mass])[:, q:]
-    moved = reindex(mean.offset, system.dofs, turbine.dofs) - turbine.point
+    moved = reindex(mean.offset, system.dofs, turbine.dofs) - turbine.matrices.point
     force = loads.force[q:] + matrices[0] @ (moved * np.isin(turbine.dofs, system.dofs))
     matrices = reindex(matrices, turbine.dofs, system.dofs)
     for part, height in system.dampers:
@@ -565,14 +562,12 @@ def _turbine_outputs(
         position=matrices[0],
         velocity=matrices[1],
         acceleration=matrices[2],
-        wind=turbine.wind[q:],
+        wind=turbine.wind_loads[q:],
         mean=force,
     )
-    if not isinstance(turbine, AeroelasticTurbine):
-        return outputs
     lag = partial(_lag, turbine, system.dofs) if turbine.has_lag else None
     return replace(outputs, turbine_rows=np.eye(len(loads.force))[q:], lag=lag)
 
 
-def _lag(turbine: AeroelasticTurbine, dofs: tuple[str, ...], omega: np.ndarray) -> np.ndarray:
+def _lag(turbine: LinearTurbine, dofs: tuple[str, ...], omega: np.ndarray) -> np.ndarray:
     return reindex(turbine.lag(omega), turbine.dofs, dofs)

@@ -12,11 +12,11 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from model.aeroelastic.turbine import AeroelasticTurbine
 from model.dynamics.dofs import reindex
 from model.frequencies import band_edges, integration_weights
 from model.loads.channels import LinearOutputs, channel_response, channel_rows, response_spectra
 from model.loads.periodic import Harmonics
+from model.structure.interface import LinearTurbine
 from model.structure.kinematics import ROOT_CHANNELS
 from model.system.response import Response
 
@@ -43,10 +43,14 @@ class RotatingLoads:
 
 
 def rotating_loads(
-    turbine: AeroelasticTurbine, outputs: LinearOutputs, cyclic: LinearOutputs, response: Response
+    turbine: LinearTurbine, outputs: LinearOutputs, cyclic: LinearOutputs, response: Response
 ) -> RotatingLoads:
     """Return the rotating parts of channels, given the `CYCLIC_ROWS` as channels."""
-    omega, speed, orders = response.excitation.omega, turbine.state.rotor_speed, turbine.periodic[0]
+    omega, speed, orders = (
+        response.excitation.omega,
+        turbine.matrices.rotor_speed,
+        turbine.periodic[0],
+    )
     every = np.arange(1, orders[-1] + 2)
     weights = _line_weights(omega, every * abs(speed), every * turbine.speed_std)
     fixed, parts = _periodic_response(turbine, (outputs, cyclic), response, weights[orders - 1])
@@ -96,16 +100,13 @@ def _line_weights(omega: NDArray, centre: NDArray, std: NDArray) -> NDArray:
 
 
 def _periodic_response(
-    turbine: AeroelasticTurbine,
-    groups: tuple[LinearOutputs, ...],
-    response: Response,
-    weights: NDArray,
+    turbine: LinearTurbine, groups: tuple[LinearOutputs, ...], response: Response, weights: NDArray
 ) -> list[NDArray]:
     """Return the amplitudes (..., c, k) of each group of channels due to the periodic loads.
 
     An amplitude is the root mean square over the rotor speed, with the phase of the mean.
     """
-    index, backward = np.flatnonzero(weights.any(axis=0)), turbine.state.rotor_speed < 0
+    index, backward = np.flatnonzero(weights.any(axis=0)), turbine.matrices.rotor_speed < 0
     loads = turbine.periodic[1].T.conj() if backward else turbine.periodic[1].T
     forces = reindex(loads[: len(turbine.dofs)], turbine.dofs, response.dofs, 0)
     motion, weights, out = (

@@ -171,9 +171,8 @@ def sensor_rows(system: System) -> NDArray:
 
 def wind_forces(system: System) -> NDArray:
     """Return the forces (q, 4) per unit of the `WINDS`, without lags and at constant signals."""
-    if (turbine := system.aeroelastic) is None:
-        return system.wind_inputs.T
-    return reindex(turbine.wind[: len(turbine.dofs)], turbine.dofs, system.dofs, 0)
+    turbine = system.linear_turbine
+    return reindex(turbine.wind_forces, turbine.dofs, system.dofs, 0)
 
 
 def solved_equations(system: System, outputs: LinearOutputs, response: Response) -> LinearEquations:
@@ -208,13 +207,12 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
 
 
 def _wind_lag(system: System, outputs: LinearOutputs) -> Transfer | None:
-    if system.aeroelastic is None or not system.aeroelastic.has_lag:
+    turbine = system.linear_turbine
+    if not turbine.has_lag:
         return None
-    # In turbulence, the loads of an input include those of all that is correlated with it.
-    turbine = replace(system.aeroelastic, turbulence=None)
 
     def lag(omega: NDArray) -> NDArray:
-        rows = turbine.wind_inputs(omega)[1] - turbine.wind
+        rows = turbine.wind_lag(omega)
         forces = reindex(rows[:, : len(turbine.dofs)], turbine.dofs, system.dofs, 1)
         return np.concatenate([forces, outputs.of_turbine(rows)], axis=1)
 

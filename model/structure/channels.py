@@ -10,17 +10,16 @@ from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
-from model.structure.frame import with_platform
 from model.structure.kinematics import (
     ACCELERATIONS,
     COORDINATES,
+    RIGID_ROTOR_DOFS,
     ROOT_CHANNELS,
     ROOT_ROWS,
     Kinematics,
     section_names,
 )
 from model.structure.loads import LinearLoads, MeanState, structural_loads
-from model.structure.tower import TOWER_MODES
 from model.structure.turbine import TurbineMatrices, TurbineStructure
 
 CYCLIC_ROWS = tuple(row for row in ROOT_ROWS if not row.endswith("collective"))
@@ -84,36 +83,24 @@ def turbine_channels(
     )
 
 
-@dataclass(frozen=True, eq=False)
-class MatrixChannels:
-    """The channels of a turbine that is given by its matrices, like those of `AeroelasticTurbine`.
+def matrix_loads(
+    turbine: TurbineMatrices, structure: TurbineStructure, sections: Sequence[float], *, tower: bool
+) -> tuple[TurbineChannels, LinearLoads, NDArray]:
+    """Return `channels`, `loads` and `wind_loads` of a `LinearTurbine` from mounted matrices.
 
     The structure with a rigid rotor gives the inertia and the weight in each section. All other
     loads that the matrices put on the platform, except the drag of the tower, act on the nacelle.
 
-    Attributes
+    Parameters
     ----------
-    loads : LinearLoads
-        The equations of the q degrees of freedom, then the channels (q + c, q).
-    wind : (q + c, 4) array
+    turbine : TurbineMatrices
+        Its first degrees of freedom are the six platform motions.
+    sections : sequence of float
+        Heights above still water [m].
+    tower : bool
+        Whether the structure has the true mass distribution of the tower.
     """
-
-    dofs: tuple[str, ...]
-    point: NDArray
-    channels: TurbineChannels
-    loads: LinearLoads
-    wind: NDArray
-
-
-def matrix_channels(
-    turbine: TurbineMatrices, structure: TurbineStructure, sections: Sequence[float], *, tower: bool
-) -> MatrixChannels:
-    """Return the channels of mounted matrices, with sections at heights above still water [m].
-
-    `tower` tells whether the structure has the true mass distribution of the tower.
-    """
-    turbine = turbine.with_dofs(with_platform(turbine.dofs))
-    rigid = tuple(d if d in PLATFORM_DOFS + TOWER_MODES else "" for d in turbine.dofs)
+    rigid = tuple(d if d in RIGID_ROTOR_DOFS else "" for d in turbine.dofs)
     azimuth = 2 * np.pi * np.arange(2 * structure.rotor.blades) / (2 * structure.rotor.blades)
     kinematics = Kinematics(
         replace(structure, blade=None), rigid, turbine.frame.heading, azimuth, tuple(sections), True
@@ -136,13 +123,8 @@ def matrix_channels(
     by_wind = channels.transfer @ wind[:6]
     if turbine.wind_speed:
         by_wind[:, 0] -= 2 * drag / turbine.wind_speed
-    return MatrixChannels(
-        turbine.dofs,
-        turbine.point,
-        channels,
-        LinearLoads(force=force, mass=mass, damping=damping, stiffness=stiffness),
-        np.vstack([wind, by_wind]),
-    )
+    loads = LinearLoads(force=force, mass=mass, damping=damping, stiffness=stiffness)
+    return channels, loads, np.vstack([wind, by_wind])
 
 
 def _drag_below(

@@ -44,7 +44,7 @@ def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
     structure = pose.kinematics.structure
     tower = pose.tower_rows[0]
     momentum = pose.kinematics.modes.mass[:, None, None] * (velocities @ tower)
-    mass = np.tensordot(tower, momentum, [(0, 2), (0, 2)])
+    mass = np.tensordot(tower, momentum, ((0, 2), (0, 2)))
 
     axes, twists = pose.nacelle[0], pose.nacelle_rows[0]
     nacelle, rotor = structure.nacelle, structure.rotor

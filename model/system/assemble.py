@@ -9,7 +9,6 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.aeroelastic.turbine import AeroelasticTurbine
 from model.conventions import PLATFORM_DOFS, attitude, freeze
 from model.describe import brief_repr
 from model.drag.elements import DragMembers
@@ -29,6 +28,7 @@ from model.rotor.forces import AerodynamicLag, RotorFeedback
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.structure.contributions import added_mass_contribution
 from model.structure.dampers import DamperTerms
+from model.structure.interface import LinearTurbine, MatrixTurbine
 from model.structure.kinematics import ROTOR_DOFS
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import TurbineMatrices
@@ -56,8 +56,8 @@ class System:
         Steady current at the drag members [m/s].
     rotor : RotorResponse or None
         Frequency responses of a controlled rotor.
-    aeroelastic : AeroelasticTurbine or None
-        From which `turbine` follows; None if the turbine is given by matrices.
+    linear_turbine : LinearTurbine
+        The whole turbine. `turbine` has its matrices, with any rotor signals that act on nothing.
     low_frequency : str
         See `PotentialFlow`.
     user_forces : tuple of Force
@@ -71,6 +71,7 @@ class System:
     dofs: tuple[str, ...]
     parts: tuple[ConstantMatrices, ...]
     turbine: TurbineMatrices
+    linear_turbine: LinearTurbine
     hydro: HydroCoefficients
     drag: DragMembers
     mooring: MooringSystem | None
@@ -81,7 +82,6 @@ class System:
     quadratic_motion: np.ndarray
     current: np.ndarray | None = None
     rotor: RotorResponse | None = None
-    aeroelastic: AeroelasticTurbine | None = None
     surface_drag: SurfaceDrag | None = None
     doppler: tuple[float, ...] = ()  # see MorisonDrag
     low_frequency: str = "hold"
@@ -122,8 +122,8 @@ class System:
     def linear_forces(self) -> list[Force]:
         """The constant parts, potential flow, the closed-loop rotor and the aerodynamic lags."""
         rotor: list[Force] = [] if self.rotor is None else [RotorFeedback(self.rotor, self.dofs)]
-        if self.aeroelastic is not None and self.aeroelastic.has_lag:
-            rotor.append(AerodynamicLag(self.aeroelastic.lag, self.aeroelastic.dofs))
+        if self.linear_turbine.has_lag:
+            rotor.append(AerodynamicLag(self.linear_turbine.lag, self.linear_turbine.dofs))
         return [self.constant, PotentialFlow(self.hydro, low_frequency=self.low_frequency), *rotor]
 
     @property
@@ -210,6 +210,7 @@ def assemble(
         dofs=tuple(dofs),
         parts=tuple(widen(p, dofs) for p in parts),
         turbine=turbine,
+        linear_turbine=MatrixTurbine(turbine),
         hydro=hydro,
         drag=drag,
         mooring=mooring,

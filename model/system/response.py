@@ -89,7 +89,7 @@ def system_forces(
         raise ValueError(f"drag model {drag!r} is none of {', '.join(DRAG_MODELS)}")
     forces = [*system.linear_forces, SecondOrderWaves(), *system.user_forces]
     if system.wind_inputs.any():
-        dofs = (system.aeroelastic or system.turbine).dofs  # idle rotor signals have no wind loads
+        dofs = system.linear_turbine.dofs  # idle rotor signals have no wind loads
         forces.append(TurbulentWind(reindex(system.wind_inputs, system.dofs, dofs), dofs))
     if drag != "none" and (system.drag.factor.any() or system.quadratic_damping.any()):
         forces += drag_forces(system, drag)

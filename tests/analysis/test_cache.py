@@ -60,7 +60,7 @@ def test_an_operating_point_is_released_without_the_garbage_collector(oc4_folder
     gc.disable()
     try:
         (point,) = analyse(model, model.source.load_cases[-1:], SETTINGS).points
-        turbine = weakref.ref(point.system.aeroelastic)
+        turbine = weakref.ref(point.system.linear_turbine)
         del point
         cache.forget()
         assert turbine() is None

@@ -55,7 +55,9 @@ def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
     loss = nacelle.sensors(spectra.omega, system.dofs)[:, 2:, kept]
     stiffness = response.dynamic_stiffness[:, kept]
     thrust = -slope * stiffness[..., [system.dofs.index("rotor_thrust")]]
-    wind = spectra.wind_loads[:, [system.aeroelastic.dofs.index(system.dofs[k]) for k in kept], :1]
+    wind = spectra.wind_loads[
+        :, [system.linear_turbine.dofs.index(system.dofs[k]) for k in kept], :1
+    ]
     expected = np.linalg.solve(stiffness[..., kept] + thrust @ loss, thrust + wind)
     found = response.to_wind[:, kept]
     # rounding, after two ways of elimination

@@ -13,7 +13,7 @@ from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.environment.wind import MeanWind, WindState, coherence_rate, side_spectra, wind_spectrum
 from model.environment.wind_grid import WindGrid
 from model.structure.blade import BLADE_DOFS
-from model.structure.channels import matrix_channels
+from model.structure.interface import MatrixTurbine
 from model.structure.kinematics import BLADES, COORDINATES, BladePoints, Kinematics
 from model.structure.loads import MeanState
 
@@ -162,10 +162,10 @@ def test_matrices_give_the_section_loads_of_the_turbine_they_come_from(model):
     air = airflow(model)  # the mean of the tower's influence has no geometric stiffness
     air = replace(air, aerodynamics=replace(air.aerodynamics, tower_influence=None))
     turbine = turning(model.structure, dofs, air=air, blade_pitch=0.1, **position)
-    other = matrix_channels(turbine.matrices, model.structure, (40.0,), tower=True)
+    other = MatrixTurbine(turbine.matrices, model.structure, (40.0,), tower=True)
     same = [row(turbine, name) for name in other.channels.names]
     # Lateral wind comes from the damping in sway: a one-sided difference in the other direction.
-    np.testing.assert_allclose(other.wind[8:], turbine.wind[same], rtol=1e-3, atol=1e-3)
+    np.testing.assert_allclose(other.wind_loads[8:], turbine.wind_loads[same], rtol=1e-3, atol=1e-3)
     for name, expected in vars(turbine.loads).items():
         found, size = getattr(other.loads, name)[8:], np.abs(expected[same]).max(axis=0)
         # Central differences leave rounding errors in the columns that vanish.

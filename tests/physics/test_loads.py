@@ -12,7 +12,7 @@ from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.loads.channels import channel_response, channel_rows, linear_outputs, response_spectra
 from model.mooring.system import mooring_state
-from model.structure.channels import matrix_channels
+from model.structure.interface import MatrixTurbine
 from model.system.response import solve
 
 G = 9.80665
@@ -139,7 +139,7 @@ def test_nacelle_acceleration(oc4, point):
     (-3.09528, 0, 87.6 + 2.23336) m.
     """
     structure = oc4.model.structure
-    upright = matrix_channels(replace(point.turbine, point=np.zeros(7)), structure, (), tower=True)
+    upright = MatrixTurbine(replace(point.turbine, point=np.zeros(7)), structure, (), tower=True)
     along, across = -upright.loads.mass[7:9]
     c, s, x, z = np.cos(np.radians(5)), np.sin(np.radians(5)), -3.09528, 87.6 + 2.23336
     assert np.allclose(along[:6], [c, 0, -s, 0, c * z + s * x, 0], atol=1e-6)  # differences

@@ -15,7 +15,7 @@ def test_a_whirling_moment_is_seen_by_the_blade_at_the_right_side_band(oc4_folde
     model = fowtio.build(oc4_folder / "oc4_operating.fowt")
     (result,) = fowtio.analyse(model, [case], fowtio.Settings(frequency_count=200))
     point, omega, weights = result.point, result.omega, integration_weights(result.omega)
-    speed = point.system.aeroelastic.state.rotor_speed
+    speed = point.system.linear_turbine.state.rotor_speed
     amplitude = np.sqrt(2 * result.response.excitation.wave_spectrum[0] * weights)
     waves = np.flatnonzero(amplitude)
     time = np.arange(0.0, 4000.0, 0.5)[:, None]

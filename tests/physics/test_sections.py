@@ -10,15 +10,15 @@ import pytest
 from model.loads.channels import channel_response, linear_outputs
 from model.loads.sections import ExtraOutputs, with_extras
 from model.loads.statistics import statistics
-from model.structure.channels import matrix_channels
 from model.structure.frame import Frame
+from model.structure.interface import MatrixTurbine
 from model.structure.turbine import mounted
 from model.timeseries.synthesis import synthesise
 
 
 def extended(model, point, **wanted):
     structure, extras = model.model.structure, ExtraOutputs(**wanted)
-    turbine = matrix_channels(point.system.turbine, structure, extras.tower_sections, tower=True)
+    turbine = MatrixTurbine(point.system.turbine, structure, extras.tower_sections, tower=True)
     outputs = linear_outputs(point.system, point.mean, turbine)
     return with_extras(outputs, point.system, point.mean, structure, extras)
 

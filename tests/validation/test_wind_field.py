@@ -61,7 +61,7 @@ def test_a_record_may_outlast_its_field_in_any_direction(made, monkeypatch, degr
         rotor=rotor,
         turbine=SimpleNamespace(frame=Frame()),
         operation=SimpleNamespace(wind_heading=heading),
-        system=SimpleNamespace(aeroelastic=None),
+        system=SimpleNamespace(linear_turbine=SimpleNamespace(loads_blades=False, rotates=False)),
     )
     records = SimpleNamespace(waves=[0 * hub], wind=[hub], wind_x=[hub], step=0.25, rotor={})
     (found,) = rotor_wind.recorded_rotor_wind(point, records, None, ["wind.bts"]).series

@@ -44,7 +44,7 @@ for name in sys.argv[1:]:
     floater, label = name.split("/")
     study = load(FOLDER / floater / "study.fowt")
     model, case = fowtio.build(study), named_case(study.states, label)
-    turbine = fowtio.analyse(model, [case], study.settings)[0].point.system.aeroelastic
+    turbine = fowtio.analyse(model, [case], study.settings)[0].point.system.linear_turbine
     radius = turbine.kinematics.structure.rotor.diameter / 2
     plan = reference_plan(floater, case, 0, read_reference(study, case).seed.size)
     with tempfile.TemporaryDirectory() as folder:

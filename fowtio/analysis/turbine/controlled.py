@@ -143,7 +143,7 @@ class ControlledTurbine:
         )
         displaced = partial(self._at_fixed_speed, model, operation, settings, held)
         return TurbinePoint(
-            matrices=turbine.matrices, notes=(note,), aeroelastic=turbine, displaced=displaced
+            matrices=turbine.matrices, notes=(note,), mounted=turbine, displaced=displaced
         )
 
     def rotor(self, model: Model) -> ControlledRotor:
@@ -260,7 +260,7 @@ class _ClosedLoop:
         turbine = self._aeroelastic({}, np.array(signals) @ weights / weights.sum())
         return TurbinePoint(
             matrices=turbine.matrices,
-            aeroelastic=turbine,
+            mounted=turbine,
             displaced=lambda position: self._displaced(self._simulate_at(position), position),
         )
 
@@ -295,7 +295,7 @@ class _ClosedLoop:
             matrices=turbine.matrices,
             notes=(self.note,),
             controlled=replace(point, response=replace(point.response, nacelle=nacelle)),
-            aeroelastic=turbine,
+            mounted=turbine,
             displaced=partial(self._displaced, point),
         )
 

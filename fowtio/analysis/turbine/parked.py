@@ -61,7 +61,7 @@ def _at_position(
     return TurbinePoint(
         matrices=replace(turbine.matrices, wind_speed=operation.wind_speed),
         notes=(note,),
-        aeroelastic=turbine,
+        mounted=turbine,
         displaced=partial(_at_position, model, operation, settings),
     )
 

@@ -186,7 +186,7 @@ def _rotor_switches(
         return ()
     given = {ROTOR_FLAGS[dof] for dof in deck.elastodyn.rotor_dofs}
     free = {ROTOR_FLAGS[dof] for dof in point.system.dofs if dof in ROTOR_FLAGS}
-    changed = free - given if point.system.aeroelastic is None else free ^ given
+    changed = free - given if point.system.linear_turbine.condensed else free ^ given
     return tuple((name, name in free) for name in sorted(changed))
 
 

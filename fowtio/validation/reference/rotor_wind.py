@@ -127,7 +127,7 @@ def _wind_of_field(
     wind = wind_over_rotor(field, point.rotor, samples, np.interp(samples - start, time, azimuth))
     effective, at_hub = np.interp(time + start, samples, wind), hub_wind(field)[:, 0]
     whole = wind[-len(field.time) :]
-    if point.system.aeroelastic is not None:  # it has the loads of the shear
+    if point.system.linear_turbine.loads_blades:  # it has the loads of the shear
         effective += at_hub.mean() - whole.mean()
     return effective, _within(at_hub, whole)
 
@@ -136,7 +136,7 @@ def _without_harmonics(
     point: OperatingPoint, records: Records, k: int, load: np.ndarray
 ) -> np.ndarray:
     """Return a load (t,) without its periodic part, which an aeroelastic turbine has itself."""
-    if point.system.aeroelastic is None:
+    if not point.system.linear_turbine.rotates:
         return load
     azimuth = cumulative_trapezoid(records.rotor["RotSpeed"][k], dx=records.step, initial=0)
     angle = np.outer(azimuth, point.structure.rotor.blades * np.arange(1, _PASSAGES + 1))
