@@ -3,6 +3,10 @@
 Numbers come from the definitions of these platforms. The three 5 MW hulls carry the turbine and
 tower of OC3 and OC4 (tower base 10 m above still water), whose linearisations come with the
 bundled example.
+
+References
+----------
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Options of a study against its reference: drag models, and ways to the tower-base loads."""
+"""Options of a study against its reference: drag models, and ways to the tower-base loads.
+
+References
+----------
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+"""
 
 from __future__ import annotations
 

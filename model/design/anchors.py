@@ -2,6 +2,10 @@
 
 Both follow curves of the ultimate holding capacity fitted to soils, for preliminary design. A pile
 takes uplift, a drag anchor does not.
+
+References
+----------
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
 """
 
 from __future__ import annotations

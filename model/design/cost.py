@@ -2,6 +2,10 @@
 
 The account holds what follows from dimensions, without towing, installation and turbine. Standard
 plates are joined by welds as wide as the plates are thick.
+
+References
+----------
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
 """
 
 from __future__ import annotations

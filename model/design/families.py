@@ -1,6 +1,10 @@
 """Hulls from their main dimensions: semisubmersible, spar, barge and tension-leg platform.
 
 Lengths are in metres. The first fairlead, and the first offset column, lie upwind at -x.
+
+References
+----------
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
 """
 
 from __future__ import annotations

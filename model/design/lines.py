@@ -1,4 +1,9 @@
-"""Spread moorings of one line type: layout, line length, and the offset under a thrust."""
+"""Spread moorings of one line type: layout, line length, and the offset under a thrust.
+
+References
+----------
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+"""
 
 from __future__ import annotations
 

@@ -9,6 +9,7 @@ References
 Naess and Moan, "Stochastic Dynamics of Marine Structures", 2012, chapter 10.
 Davenport, "Note on the distribution of the largest value of a random function with application to
 gust loading", 1964.
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
 """
 
 from __future__ import annotations

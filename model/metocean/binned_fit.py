@@ -2,6 +2,10 @@
 
 These fits use weighted least squares and moments of logarithms. They are the starting values of the
 maximum likelihood, and the method of [1].
+
+References
+----------
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
 """
 
 from __future__ import annotations

@@ -9,6 +9,7 @@ References
 ----------
 A. F. Haselsteiner and K.-D. Thoben, Predicting wave heights for marine design by prioritizing
 extreme events in a global model, Renewable Energy 156 (2020).
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
 """
 
 from __future__ import annotations

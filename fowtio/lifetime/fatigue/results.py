@@ -1,4 +1,9 @@
-"""Settings and results of the analysis of a lifetime."""
+"""Settings and results of the analysis of a lifetime.
+
+References
+----------
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+"""
 
 from __future__ import annotations
 
