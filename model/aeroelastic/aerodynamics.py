@@ -73,7 +73,8 @@ class _Elements:
 
     def __init__(self, state: MeanState, air: Airflow, pose: Pose):
         blade = air.aerodynamics.blade
-        self.pose, self.points = pose, BladePoints(pose, blade.radius, blade.prebend)
+        self.pose = pose
+        self.points = BladePoints(pose, blade.radius, blade.prebend)
         position = self.points.position
         self.relative = air.wind.velocity(position)
         if state.rotor_speed:
@@ -82,7 +83,8 @@ class _Elements:
         x, y, z = np.moveaxis(pose.coned[:, :, None], -1, 0)
         normal = np.sqrt(1 - sine**2)[..., None] * x - sine[..., None] * z
         self.axes = np.stack(np.broadcast_arrays(normal, y), axis=-2)
-        self.attitude, self.shaft = attitude + blade.twist, pose.shaft[:, None, None, :, 0]
+        self.attitude = attitude + blade.twist
+        self.shaft = pose.shaft[:, None, None, :, 0]
         arm = position - pose.apex[:, None, None]
         self.radial = arm - (arm * self.shaft).sum(axis=-1, keepdims=True) * self.shaft
 
@@ -102,7 +104,8 @@ class _Elements:
 
     def loads(self, force: NDArray) -> NDArray:
         """Return the rows (b, a, p) of forces (b, a, e, 2) along the axes."""
-        normal, across = self.axes[..., 0, :], self.axes[..., 1, :]
+        normal = self.axes[..., 0, :]
+        across = self.axes[..., 1, :]
         return self.points.loads(force[..., :1] * normal + force[..., 1:] * across)
 
 
@@ -112,10 +115,15 @@ def _cone_and_attitude(slope: NDArray, pose: Pose, curve: NDArray) -> tuple[NDAr
     As in AeroDyn, they are the second and third Euler angle of the pitched and bent element.
     """
     pitch = pose.coordinates[:, PITCH, None, None]
-    c, s, (out, inside) = np.cos(pitch), np.sin(pitch), np.moveaxis(slope, -1, 0)
-    along, length = c * out + s * inside, np.sqrt(1 + out**2 + inside**2)
+    c = np.cos(pitch)
+    s = np.sin(pitch)
+    out, inside = np.moveaxis(slope, -1, 0)
+    along = c * out + s * inside
+    length = np.sqrt(1 + out**2 + inside**2)
     shortened = along / (length * (length + 1))
-    x, y, z = c - shortened * out, s - shortened * inside, along / length
+    x = c - shortened * out
+    y = s - shortened * inside
+    z = along / length
     x, z = x * np.cos(curve) - z * np.sin(curve), z * np.cos(curve) + x * np.sin(curve)
     return z, np.arctan2(y, x)
 
@@ -135,7 +143,8 @@ class AerodynamicLoads:
     @cached_property
     def _variation(self) -> NDArray:
         """Cholesky factors (a, e, 2, 2) of the covariance of the flow in turbulence [m/s]."""
-        elements, air = self.elements, self.air
+        elements = self.elements
+        air = self.air
         spread = elements.axes[0] @ (air.wind.axes * air.within * COMPONENT_RATIOS)
         floor = _MINIMUM_ANGLE**2 * (elements.relative[0] ** 2).sum(axis=-1) + 1e-12
         return np.linalg.cholesky(
@@ -153,9 +162,9 @@ class AerodynamicLoads:
         moves = np.vstack([np.zeros(3), np.eye(3), -np.eye(3)])[:, None, None] * steps
         rotor = self.air.aerodynamics.blade_elements(self.state.kinematics.structure.rotor)
         away = np.linalg.norm(self.elements.radial[0], axis=-1)
-        found = induced_velocity(rotor, flow + moves, np.maximum(away, 1e-6))
-        slopes = np.moveaxis(found[1:4] - found[4:], 0, -1) / (2 * steps[..., None, :])
-        mean = (4 * found[0] + found[1] + found[4]) / 6  # Gauss-Hermite rule of three points
+        induced = induced_velocity(rotor, flow + moves, np.maximum(away, 1e-6))
+        slopes = np.moveaxis(induced[1:4] - induced[4:], 0, -1) / (2 * steps[..., None, :])
+        mean = (4 * induced[0] + induced[1] + induced[4]) / 6  # Gauss-Hermite rule of three points
         return mean, np.pad(slopes, [(0, 0)] * 3 + [(0, 1)])
 
     @cached_property
@@ -167,12 +176,11 @@ class AerodynamicLoads:
     @property
     def lull_induction(self) -> float:
         """Axial induction at a wind speed two standard deviations lower, averaged over the disk."""
-        flow, away = (
-            self.flow[..., :3].mean(axis=0),
-            np.linalg.norm(self.elements.radial[0], axis=-1),
-        )
+        flow = self.flow[..., :3].mean(axis=0)
+        away = np.linalg.norm(self.elements.radial[0], axis=-1)
         flow[:, 0] = np.maximum(flow[:, 0] - 2 * self.air.within, 0.1 * flow[:, 0])
-        aerodynamics, radius = self.air.aerodynamics, np.maximum(away.mean(axis=0), 1e-6)
+        aerodynamics = self.air.aerodynamics
+        radius = np.maximum(away.mean(axis=0), 1e-6)
         rotor = aerodynamics.blade_elements(self.state.kinematics.structure.rotor)
         induction = -induced_velocity(rotor, flow, radius)[:, 0] / flow[:, 0]
         return float(
@@ -198,7 +206,9 @@ class AerodynamicLoads:
     @cached_property
     def _forces(self) -> tuple[NDArray, NDArray, NDArray]:
         """Mean forces (a, e, 2), their slopes (a, e, 2, 4) in a frozen wake, and the inflow."""
-        air, flow, induced = self.air, self.flow, self._wake[0]
+        air = self.air
+        flow = self.flow
+        induced = self._wake[0]
         if air.inflow is not None:
             induced = np.broadcast_to(induced.mean(axis=0), induced.shape)
         inflow = flow[..., :2] + induced * (1 + flow[..., 3:] * [1.0, 0.0])
@@ -227,18 +237,23 @@ class AerodynamicLoads:
 
     def element_lag(self, omega: NDArray) -> NDArray:
         """Return what forces (f, e, 2, 4) add to the `slopes` at frequencies (f,) of the blade."""
-        air, blade = self.air, self.air.aerodynamics.blade
-        (frozen, inflow), wake = (v.mean(axis=0) for v in self._forces[1:]), self._wake[1].mean(0)
-        wake, out = np.pad(wake, [(0, 0), (0, 2), (0, 0)]), np.zeros((len(omega), *frozen.shape))
+        air = self.air
+        blade = self.air.aerodynamics.blade
+        (frozen, inflow) = (v.mean(axis=0) for v in self._forces[1:])
+        wake = self._wake[1].mean(0)
+        wake = np.pad(wake, [(0, 0), (0, 2), (0, 0)])
+        out = np.zeros((len(omega), *frozen.shape))
         if air.inflow is not None:
-            axial, induction = self.flow[..., 0].mean(), self._induction.mean()
+            axial = self.flow[..., 0].mean()
+            induction = self._induction.mean()
             wake = (
                 air.inflow.response(omega, blade.radius, induction, axial)[..., None, None] * wake
             )
             out = frozen @ wake
         if air.aerodynamics.unsteady is None:
             return out
-        speed, across = np.linalg.norm(inflow, axis=-1, keepdims=True), _quarter_turn(inflow)
+        speed = np.linalg.norm(inflow, axis=-1, keepdims=True)
+        across = _quarter_turn(inflow)
         attack = np.arctan2(*inflow.T) - self.flow[..., 2].mean(axis=0)
         slopes = unsteady_slopes(blade, air.aerodynamics.unsteady, attack, speed[:, 0], omega)
         size = air.density / 2 * (blade.chord * blade.length)[:, None] * speed
@@ -269,14 +284,16 @@ class AerodynamicLoads:
     @cached_property
     def flow_by_motion(self) -> tuple[NDArray, NDArray]:
         """The flow (c, a, e, 4) per unit of the state's columns, and per unit of their rates."""
-        state, varied = self.state, self._varied
+        state = self.state
+        varied = self._varied
         by_position = state.slope(varied.flow(varied.relative, self._skew))
         return by_position, self.flow_change(-state.slope(varied.points.position))
 
     @cached_property
     def rotor(self) -> LinearLoads:
         """The loads on the blades."""
-        state, (by_position, by_velocity) = self.state, self.flow_by_motion
+        state = self.state
+        by_position, by_velocity = self.flow_by_motion
         geometric = state.slope(self._varied.loads(self._forces[0][None]).mean(axis=1))
         damping = -state.widened(self.loads_of(by_velocity))
         return LinearLoads(
@@ -308,17 +325,21 @@ class AerodynamicLoads:
 
     def _tower_influence(self) -> NDArray:
         """Return the change of the flow due to the tower at the refined azimuths."""
-        pose, influence = self.state.pose, self.air.aerodynamics.tower_influence
+        pose = self.state.pose
+        influence = self.air.aerodynamics.tower_influence
         position = self.refined(self.elements.points.position[0])
         out = np.zeros((*position.shape[:2], 4))
         if influence is None:
             return out
-        level, axis = pose.platform[0], np.vstack([pose.tower[0], pose.top])
-        local, axis = (position - pose.origin) @ level, (axis - pose.origin) @ level
+        level = pose.platform[0]
+        axis = np.vstack([pose.tower[0], pose.top])
+        local = (position - pose.origin) @ level
+        axis = (axis - pose.origin) @ level
         height = local[..., 2]
         arm = local - np.stack([np.interp(height, axis[:, 2], x) for x in axis.T], axis=-1)
         wind = self.air.wind.velocity(position) @ level * [1.0, 1.0, 0.0]
-        aside, speed = np.cross([0.0, 0.0, 1.0], wind), np.linalg.norm(wind, axis=-1)
+        aside = np.cross([0.0, 0.0, 1.0], wind)
+        speed = np.linalg.norm(wind, axis=-1)
         u, v = influence.velocity(
             (arm * wind).sum(-1) / speed, (arm * aside).sum(-1) / speed, height
         )
@@ -334,17 +355,22 @@ class AerodynamicLoads:
         drag factors (k,), the weights (k, n + 2) of base, nodes and top in their positions, and the
         lengths (n, k) over which each loads each structural node.
         """
-        tower, height = self.state.kinematics.structure.tower, self.state.kinematics.modes.height
-        drag, known = (
-            self.air.aerodynamics.tower,
-            np.r_[tower.base_height, height, tower.top_height],
-        )
-        own = known[[0, -1]] if drag is None else drag.height
+        tower = self.state.kinematics.structure.tower
+        height = self.state.kinematics.modes.height
+        drag = self.air.aerodynamics.tower
+        known = np.r_[tower.base_height, height, tower.top_height]
+        drag_heights = known[[0, -1]] if drag is None else drag.height
         factor = (
-            0 * own if drag is None else self.air.density / 2 * drag.diameter * drag.coefficient
+            0 * drag_heights
+            if drag is None
+            else self.air.density / 2 * drag.diameter * drag.coefficient
         )
-        lengths = interpolate(height, own, np.eye(len(own))) * tower.length / tower.nodes
-        return factor, interpolate(own, known, np.eye(len(known))), lengths
+        lengths = (
+            interpolate(height, drag_heights, np.eye(len(drag_heights)))
+            * tower.length
+            / tower.nodes
+        )
+        return factor, interpolate(drag_heights, known, np.eye(len(known))), lengths
 
     def tower_points(self, pose: Pose) -> NDArray:
         """Return the positions (b, k, 3) of the nodes of the tower's drag [m]."""
@@ -353,10 +379,8 @@ class AerodynamicLoads:
 
     def _tower_drag(self, pose: Pose) -> tuple[NDArray, NDArray]:
         """Return the rows (b, p) of the drag, and its slopes (b, k, 3, 3) per length."""
-        (factor, _, lengths), wind = (
-            self._tower_nodes,
-            self.air.wind.velocity(self.tower_points(pose)),
-        )
+        factor, _, lengths = self._tower_nodes
+        wind = self.air.wind.velocity(self.tower_points(pose))
         variance = self.air.turbulence**2 * (2 + COMPONENT_RATIOS[1] ** 2)
         force, slope = cross_flow_drag(factor, wind, pose.platform[..., 2], variance)
         return pose.tower_loads(lengths @ force), slope
@@ -370,7 +394,8 @@ class AerodynamicLoads:
     @cached_property
     def tower(self) -> LinearLoads:
         """The drag of the tower."""
-        state, motion = self.state, self.state.slope(self.tower_points(self.state.varied))
+        state = self.state
+        motion = self.state.slope(self.tower_points(self.state.varied))
         damping = np.einsum("npi,cni->cp", self.tower_sensitivity, motion)
         return LinearLoads(
             force=self._tower_drag(state.pose)[0][0],

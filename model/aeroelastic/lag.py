@@ -44,7 +44,8 @@ class Lag:
     """
 
     def __init__(self, loads: AerodynamicLoads, columns: NDArray, rates: NDArray):
-        state, self.speed = loads.state, loads.state.rotor_speed
+        state = loads.state
+        self.speed = loads.state.rotor_speed
         by_position, by_velocity = (state.widened(flow) for flow in loads.flow_by_motion)
         by_position[..., [DRIVETRAIN, GENERATOR]] = 0.0  # the azimuth does not change mean loads
         element = loads.element_lag(self.speed * _RATIOS)
@@ -52,7 +53,8 @@ class Lag:
         wind = loads.flow_change(loads.wind_patterns(loads.elements.points.position[0]))
         self.patterns = np.einsum("aewc,kaec->wk", self.weights, wind[..., :2]) / len(self.weights)
         motion = [by_position @ columns[0] + by_velocity @ columns[1], by_velocity @ rates]
-        flow, tables = np.concatenate([*motion, winds], axis=-1), []
+        flow = np.concatenate([*motion, winds], axis=-1)
+        tables = []
         for order in (0, 1):
             phase = np.exp(1j * order * state.kinematics.azimuth) / len(flow)
             forces = element @ np.tensordot(phase.conj(), flow, 1)
@@ -66,6 +68,7 @@ class Lag:
         self._by_wind = table[..., 2 * rates.shape[1] :].copy()
 
     def _at(self, omega: NDArray, table: NDArray) -> NDArray:
+        # The blade meets ω, Ω + ω and Ω - ω; one sparse product interpolates and adds all three.
         ratios = omega / self.speed * np.array([[1], [1], [-1]]) + [[0], [1], [1]]
         position = np.interp(ratios, _RATIOS, np.arange(len(_RATIOS))).clip(0, len(_RATIOS) - 1.001)
         left = position.astype(int) + len(_RATIOS) * np.arange(3)[:, None]
@@ -96,7 +99,8 @@ def _wind_shapes(loads: AerodynamicLoads, element: NDArray) -> tuple[NDArray, ND
 
     The shapes are those that explain most of the lag (f, e, 2, 4) of all rows in an isotropic wind.
     """
-    azimuth, radius = loads.state.kinematics.azimuth, loads.air.aerodynamics.blade.radius
+    azimuth = loads.state.kinematics.azimuth
+    radius = loads.air.aerodynamics.blade.radius
     correlation = np.exp(-np.abs(radius[:, None] - radius) / (_CORRELATION * radius[-1]))
     factor = np.kron(np.linalg.cholesky(correlation + 1e-9 * np.eye(len(radius))), np.eye(2))
     unit = loads.unit_loads[:: len(azimuth) // 4].transpose(0, 2, 1, 3)

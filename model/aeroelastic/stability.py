@@ -20,8 +20,10 @@ def blade_damping(loads: AerodynamicLoads) -> NDArray:
 
     The polars are steady, and gravity does not stiffen the blade. Rigid blades give infinity.
     """
-    state, kinematics = loads.state, loads.state.kinematics
-    blade, rotor = kinematics.structure.blade, kinematics.structure.rotor
+    state = loads.state
+    kinematics = loads.state.kinematics
+    blade = kinematics.structure.blade
+    rotor = kinematics.structure.rotor
     collective = np.arange(len(COORDINATES))[BLADES][::3]
     free = np.flatnonzero(np.isin(collective, state.columns))
     if blade is None or not len(free):
@@ -31,9 +33,9 @@ def blade_damping(loads: AerodynamicLoads) -> NDArray:
     elastic = blade.elastic_matrices(rotor.node_radius[:-1], rotor.node_mass[:-1])
     rows = loads.sensitivity[:, :, collective[free]] / rotor.blades
     matrices = [
-        own[np.ix_(free, free)]
+        structural[np.ix_(free, free)]
         - np.einsum("aejf,aefk->ajk", rows, state.widened(flow)[..., collective[free]])
-        for own, flow in zip(elastic, loads.flow_by_motion, strict=True)
+        for structural, flow in zip(elastic, loads.flow_by_motion, strict=True)
     ]
     lower = -np.linalg.solve(mass, np.concatenate(matrices, axis=2))
     upper = np.broadcast_to(np.eye(len(free), 2 * len(free), len(free)), lower.shape)

@@ -154,8 +154,18 @@ class AeroelasticTurbine(LinearTurbine):
     def dofs(self) -> tuple[str, ...]:
         """The q degrees of freedom; they include all six platform motions."""
         elastic = (dof for dof in COORDINATES[6:GENERATOR] if dof in self.kinematics.dofs)
-        signals = (_SPEED,) * self.idling if self.signals is None else ROTOR_SIGNALS
-        return (*PLATFORM_DOFS, *elastic, *signals)
+        dofs = (*PLATFORM_DOFS, *elastic)
+        if self.signals is not None:
+            return (*dofs, *ROTOR_SIGNALS)
+        return (*dofs, _SPEED) if self.idling else dofs
+
+    @cached_property
+    def _is_signal(self) -> NDArray:
+        return np.isin(self.dofs, ROTOR_SIGNALS)
+
+    def _mean(self, signal: str) -> float:
+        assert self.signals is not None
+        return self.signals[ROTOR_SIGNALS.index(signal)]
 
     @cached_property
     def aerodynamic(self) -> AerodynamicLoads:
@@ -164,7 +174,7 @@ class AeroelasticTurbine(LinearTurbine):
         return AerodynamicLoads(self.state, self.air)
 
     @cached_property
-    def _structure(self) -> LinearLoads:
+    def _structural(self) -> LinearLoads:
         return structural_loads(self.state)
 
     @cached_property
@@ -188,10 +198,12 @@ class AeroelasticTurbine(LinearTurbine):
         """
         moving = tuple(dof if dof not in ROTOR_SIGNALS else "" for dof in self.dofs)
         rates = reindex(np.eye(len(COORDINATES)), COORDINATES, moving)
-        position, velocity = rates.copy(), 0 * rates
+        position = rates.copy()
+        velocity = 0 * rates
         position[PITCH], velocity[GENERATOR] = self._unit(_PITCH), self._unit(_SPEED)
         if self.signals is not None:
-            mass, damping = self._structure.mass[GENERATOR], self._structure.damping[GENERATOR]
+            mass = self._structural.mass[GENERATOR]
+            damping = self._structural.damping[GENERATOR]
             velocity[GENERATOR] -= damping @ rates / mass[GENERATOR]
             rates[GENERATOR] = -mass @ rates / mass[GENERATOR]
         return np.stack([position, velocity, rates])
@@ -199,14 +211,16 @@ class AeroelasticTurbine(LinearTurbine):
     @cached_property
     def _open_loop(self) -> LinearLoads:
         """All rows of the kinematics per degree of freedom, with linear aerodynamics."""
-        total, (position, velocity, rates) = self._structure, self._columns
+        total = self._structural
+        position, velocity, rates = self._columns
         if self.air is not None:
             total = total + self.aerodynamic.rotor + self.aerodynamic.tower
-        stiffness, force = total.stiffness @ position + total.damping @ velocity, total.force.copy()
+        stiffness = total.stiffness @ position + total.damping @ velocity
+        force = total.force.copy()
         if self.signals is not None:
             ratio = self.structure.drivetrain.torque_ratio
             stiffness[GENERATOR] += ratio * self._unit(_TORQUE)
-            force[GENERATOR] -= ratio * self.signals[ROTOR_SIGNALS.index(_TORQUE)]
+            force[GENERATOR] -= ratio * self._mean(_TORQUE)
         damping = total.damping @ rates + total.mass @ velocity
         return LinearLoads(
             force=force, mass=total.mass @ rates, damping=damping, stiffness=stiffness
@@ -220,7 +234,8 @@ class AeroelasticTurbine(LinearTurbine):
     @cached_property
     def _relative_wind(self) -> NDArray:
         """The rotor-effective wind speed (2, q) per unit displacement and velocity."""
-        loads, moving = self._open_loop, ~np.isin(self.dofs, ROTOR_SIGNALS)
+        loads = self._open_loop
+        moving = ~self._is_signal
         return -np.stack([loads.stiffness, loads.damping])[:, GENERATOR] * moving / self._by_wind[1]
 
     @cached_property
@@ -236,9 +251,12 @@ class AeroelasticTurbine(LinearTurbine):
     @cached_property
     def _rows(self) -> NDArray:
         """The equations of the degrees of freedom, then the channels (q + c, p), per row."""
-        names, unit = self.kinematics.rows, np.eye(len(self.kinematics.rows))
-        own = (COORDINATES[GENERATOR] if d == _SPEED and self.idling else d for d in self.dofs)
-        rows = np.vstack([reindex(unit, names, tuple(own), 0), self.channels.selection])
+        # The speed of an idling rotor follows from the balance of torque on the generator.
+        renamed = {_SPEED: COORDINATES[GENERATOR]} if self.idling else {}
+        equations = tuple(renamed.get(dof, dof) for dof in self.dofs)
+        names = self.kinematics.rows
+        selection = reindex(np.eye(len(names)), names, equations, 0)
+        rows = np.vstack([selection, self.channels.selection])
         if self.signals is not None:  # the simulation balances the torque
             rows[:, GENERATOR] -= rows @ self._shapes[:, 1]
         return rows
@@ -250,37 +268,49 @@ class AeroelasticTurbine(LinearTurbine):
         return self._rows @ loads
 
     @cached_property
+    def _with_simulated_thrust(self) -> LinearLoads:
+        """The `_open_loop` plus the difference between the simulated and the linear thrust."""
+        loads = self._open_loop
+        thrust = self._hub[0]
+        controls = self._unit(_SPEED) + self._unit(_PITCH)
+        by_position, by_velocity = -self._by_wind[0] * self._relative_wind
+        by_position = by_position + loads.stiffness[thrust] * controls + self._unit(_THRUST)
+        excess = loads.force[thrust] - self._mean(_THRUST)
+        shape = self._shapes[:, 0]
+        return replace(
+            loads,
+            force=loads.force - shape * excess,
+            damping=loads.damping - np.outer(shape, by_velocity),
+            stiffness=loads.stiffness - np.outer(shape, by_position),
+        )
+
+    @cached_property
     def loads(self) -> LinearLoads:
         """The equations of the degrees of freedom, then the `channels` (q + c, q)."""
-        loads, (_, velocity, rates), q = self._open_loop, self._columns, len(self.dofs)
-        if self.signals is not None:
-            thrust, controls = self._hub[0], self._unit(_SPEED) + self._unit(_PITCH)
-            by_position, by_velocity = -self._by_wind[0] * self._relative_wind
-            by_position = by_position + loads.stiffness[thrust] * controls + self._unit(_THRUST)
-            mean = loads.force[thrust] - self.signals[ROTOR_SIGNALS.index(_THRUST)]
-            shape = self._shapes[:, 0]
-            loads = replace(
-                loads,
-                force=loads.force - shape * mean,
-                damping=loads.damping - np.outer(shape, by_velocity),
-                stiffness=loads.stiffness - np.outer(shape, by_position),
+        q = len(self.dofs)
+        total = self._open_loop if self.signals is None else self._with_simulated_thrust
+        loads = total.combined(self._rows)
+        _, velocity, rates = self._columns
+
+        def set_channel(name: str, mean: float, by_position: NDArray, by_velocity: NDArray) -> None:
+            row = q + self.channels.names.index(name)
+            loads.force[row] = mean
+            loads.stiffness[row] = -by_position
+            loads.damping[row] = -by_velocity
+
+        speed = self.state.rotor_speed
+        if "RotSpeed" in self.channels.names:
+            set_channel(
+                "RotSpeed", speed, velocity[GENERATOR], rates[GENERATOR] + rates[DRIVETRAIN]
             )
-        loads = loads.combined(self._rows)
-        speed = velocity[GENERATOR], rates[GENERATOR] + rates[DRIVETRAIN], self.state.rotor_speed
-        own = {"RotSpeed": speed}
         if self.signals is not None:
-            loads.stiffness[:q] += np.diag(np.isin(self.dofs, ROTOR_SIGNALS))
-            power = self.signals[ROTOR_SIGNALS.index(_POWER)]
-            torque = power / self.state.rotor_speed
-            slip = torque * (velocity[GENERATOR] - self._unit(_SPEED))
-            own["GenPwr"] = self._unit(_POWER) + slip, torque * rates[GENERATOR], power
-        for name in own.keys() & set(self.channels.names):
-            k = q + self.channels.names.index(name)
-            loads.stiffness[k], loads.damping[k], loads.force[k] = (
-                -own[name][0],
-                -own[name][1],
-                own[name][2],
-            )
+            # The equation of a signal sets it equal to what `RotorFeedback` gives.
+            loads.stiffness[:q] += np.diag(self._is_signal)
+            # The simulated power is that at `rotor_speed`, but the generator slips against it.
+            torque = self._mean(_POWER) / speed
+            slip = velocity[GENERATOR] - self._unit(_SPEED)
+            by_position = self._unit(_POWER) + torque * slip
+            set_channel("GenPwr", self._mean(_POWER), by_position, torque * rates[GENERATOR])
         return loads
 
     @cached_property
@@ -312,20 +342,28 @@ class AeroelasticTurbine(LinearTurbine):
     @property
     def by_pitch(self) -> NDArray:
         """Rows (q + c,) per radian of a blade pitch that is no degree of freedom, without lags."""
-        stiffness = self._structure.stiffness + self.aerodynamic.rotor.stiffness
+        stiffness = self._structural.stiffness + self.aerodynamic.rotor.stiffness
         return -self._rows @ stiffness[:, PITCH]
 
     @cached_property
     def channels(self) -> TurbineChannels:
         """The channels among the rows."""
-        turning = {_SPEED, "drivetrain"} & set(self.dofs)
-        signals = ("RotSpeed",) * bool(turning) + ("GenPwr",) * (self.signals is not None)
+        signals = []
+        if _SPEED in self.dofs or "drivetrain" in self.dofs:
+            signals.append("RotSpeed")
+        if self.signals is not None:
+            signals.append("GenPwr")
         return turbine_channels(self.state, signals)
 
     @cached_property
     def matrices(self) -> TurbineMatrices:
         """The constant matrices of the degrees of freedom."""
-        q, loads, structure = len(self.dofs), self.loads, self.structure
+        q = len(self.dofs)
+        loads = self.loads
+        structure = self.structure
+        source = "structural data of the deck"
+        if self.air is not None:
+            source += ", blades and tower in the air"
         controls = None
         if self.operating and self.signals is None:
             controls = ControlInputs.of_pitch(self.state.coordinates[PITCH], self.by_pitch[:q])
@@ -340,7 +378,7 @@ class AeroelasticTurbine(LinearTurbine):
             gradient_force=self.wind_loads[:q, 2:].T,
             wind_speed=self.air.wind.speed if self.air else 0.0,
             rotor_speed=self.state.rotor_speed,
-            source="structural data of the deck" + ", blades and tower in the air" * bool(self.air),
+            source=source,
             sampling=self._sampling() if self.air else None,
             frame=structure.frame(self.kinematics.heading),
             controls=controls,
@@ -348,8 +386,10 @@ class AeroelasticTurbine(LinearTurbine):
 
     def _sampling(self) -> RotorSensitivity | ParkedSensitivity:
         """Return the weights of the wind in the longitudinal load, for filters of the hub wind."""
-        air, rotor = self.aerodynamic, self.structure.rotor
-        blade, axes = air.air.aerodynamics.blade, air.air.wind.axes
+        air = self.aerodynamic
+        rotor = self.structure.rotor
+        blade = air.air.aerodynamics.blade
+        axes = air.air.wind.axes
         if air.air.operating:
             radius, step = loaded_radii(rotor.diameter / 2)
             weight = air.slopes[..., 0, 0].mean(axis=0) / blade.length
@@ -361,6 +401,7 @@ class AeroelasticTurbine(LinearTurbine):
                 rotor_speed=self.state.rotor_speed,
                 speed_std=self.speed_std,
             )
+        # A rotor that does not operate samples the wind at the elements of its blades at rest.
         one = slice(None, None, len(air.flow) // rotor.blades)
         blades = air.sensitivity[one, :, :3, :2] @ air.elements.axes[0, one] / rotor.blades
         forces = np.vstack([blades.reshape(-1, 3, 3), air.tower_sensitivity[:, :3]])
@@ -374,7 +415,9 @@ class AeroelasticTurbine(LinearTurbine):
     @property  # if it were cached, `plant` would keep the turbine's arrays in a reference cycle
     def nacelle(self) -> NacelleMotion:
         """What the closed-loop simulation takes from the motion."""
-        state, pose, rates = self.state, self.state.pose, self._columns[2]
+        state = self.state
+        pose = self.state.pose
+        rates = self._columns[2]
         along = state.slope(state.varied.apex) @ pose.shaft[0, :, 0]
         pitch = state.slope(state.varied.nacelle[..., 2]) @ pose.nacelle[0, :, 0]
         return NacelleMotion(
@@ -390,14 +433,15 @@ class AeroelasticTurbine(LinearTurbine):
     @cached_by_grid
     def _plant(self, omega: NDArray) -> NDArray:
         """Return thrust, unbalanced torque and power (n, 3, 6) per wind and `ROTOR_SIGNALS`."""
-        loads, rows = self._open_loop, [self._hub[0], GENERATOR]
-        signals = np.isin(self.dofs, ROTOR_SIGNALS)
+        loads = self._open_loop
+        rows = [self._hub[0], GENERATOR]
         by_signal = -loads.stiffness[rows] - 1j * omega[:, None, None] * loads.damping[rows]
         by_wind = np.tile(self._by_wind + 0j, (len(omega), 1))
         if self._lag is not None:
             by_motion, lagged = self._lagged(omega)
-            by_signal, by_wind = by_signal + by_motion[:, rows], by_wind + lagged
-        hub = np.concatenate([by_wind[..., None], by_signal[..., signals]], axis=-1)
+            by_signal = by_signal + by_motion[:, rows]
+            by_wind = by_wind + lagged
+        hub = np.concatenate([by_wind[..., None], by_signal[..., self._is_signal]], axis=-1)
         assert self.signals is not None
         speed, _, torque, power, _ = self.signals
         by_torque = power / torque if torque else 0.0
@@ -427,15 +471,16 @@ class AeroelasticTurbine(LinearTurbine):
         """Return the rows (n, q + c, q) per unit motion that `loads` lacks, at omega [rad/s]."""
         loads, by_wind = self._lagged(omega)
         if self.signals is not None:
+            # The simulation has its own lags of thrust and torque, so these are subtracted.
             relative = self._relative_wind[0] + 1j * omega[:, None] * self._relative_wind[1]
-            simulated = loads[:, self._hub] * np.isin(self.dofs, ROTOR_SIGNALS)
+            simulated = loads[:, self._hub] * self._is_signal
             simulated += by_wind[..., None] * relative[:, None]
             loads = self._balanced(loads - self._shapes @ simulated, 0.0)
         return real_product(self._rows, loads)
 
     def _balanced(self, loads: NDArray, simulated: NDArray | float) -> NDArray:
         """Return rows (n, p, k) whose torque beyond the simulated (k,) accelerates the rotor."""
-        inertia = self._structure.mass[:, GENERATOR, None]
+        inertia = self._structural.mass[:, GENERATOR, None]
         return loads - inertia / inertia[GENERATOR] * (loads[:, GENERATOR] - simulated)[:, None]
 
     @cached_property
@@ -443,10 +488,8 @@ class AeroelasticTurbine(LinearTurbine):
         assert self.turbulence is not None
         assert self.grid is not None
         rows = np.eye(len(self.kinematics.rows))
-        effective, needed = (
-            rows[self._hub[1]] / self._by_wind[1],
-            np.abs(self._rows).max(axis=0) > 0,
-        )
+        effective = rows[self._hub[1]] / self._by_wind[1]
+        needed = np.abs(self._rows).max(axis=0) > 0
         needed[self._hub] = self.signals is not None
         if not self.aerodynamic.air.operating:
             effective = None
@@ -464,7 +507,7 @@ class AeroelasticTurbine(LinearTurbine):
         if self.turbulence is not None:
             spectra, blades, tower = self._turbulent.inputs(omega)
             blades, sums = np.split(blades, [tower.shape[1]], axis=1)
-        first = np.eye(len(spectra))[0]
+        first = np.eye(len(spectra))[0]  # the rotor-effective wind speed, which the simulation has
         if self._lag is not None:
             blades = blades + self._lag.by_wind(omega, self._lag.patterns if sums is None else sums)
             if self.signals is not None:
@@ -504,21 +547,24 @@ class AeroelasticTurbine(LinearTurbine):
     @cached_property
     def periodic(self) -> tuple[NDArray, NDArray]:
         """Orders (k,) and complex amplitudes (k, q + c) of the loads, by the azimuth of blade 1."""
-        rotor, weight = (self.structure.rotor, blade_weight(self.state, self.state.pose))
+        rotor = self.structure.rotor
         orders = np.arange(1, _HARMONICS * rotor.blades + 1)
+        # The loads of equal blades cancel, except at multiples of the blade-passing frequency.
+        passing = orders % rotor.blades == 0
         phases = np.exp(2j * np.pi / rotor.blades * np.outer(orders, range(rotor.blades)))
-        equal, amplitudes = (
-            orders % rotor.blades == 0,
-            np.zeros((len(orders), weight.shape[2]), complex),
-        )
-        own = fourier.amplitudes(weight[0])[1:-1] * ~np.isin(range(weight.shape[2]), self._hub)
-        excess = phases @ (rotor.imbalance or np.zeros(rotor.blades)) / rotor.blades
-        amplitudes[: len(own)] = own[: len(orders)] * (equal + excess)[: len(own), None]
+        imbalance = phases @ (rotor.imbalance or np.zeros(rotor.blades)) / rotor.blades
+
+        weight = fourier.amplitudes(blade_weight(self.state, self.state.pose)[0])[1:-1]
+        weight[:, self._hub] = 0.0  # these rows are aerodynamic loads
+        resolved = min(len(weight), len(orders))
+        amplitudes = np.zeros((len(orders), weight.shape[1]), complex)
+        amplitudes[:resolved] = weight[:resolved] * (passing + imbalance)[:resolved, None]
         if self.air is not None:
-            amplitudes[equal] += fourier.amplitudes(self.aerodynamic.periodic)[orders[equal]]
+            amplitudes[passing] += fourier.amplitudes(self.aerodynamic.periodic)[orders[passing]]
+
         loads = amplitudes @ self._rows.T
         if self.signals is not None:  # the periodic torque accelerates the rotor
-            momentum = self._structure.mass[GENERATOR, GENERATOR] * self.state.rotor_speed
+            momentum = self._structural.mass[GENERATOR, GENERATOR] * self.state.rotor_speed
             loads[:, self.dofs.index(_SPEED)] = amplitudes[:, GENERATOR] / (1j * orders * momentum)
-        acting = np.abs(excess) + equal > 1e-9
+        acting = np.abs(imbalance) + passing > 1e-9
         return orders[acting], loads[acting]

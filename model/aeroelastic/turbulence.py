@@ -64,14 +64,18 @@ class TurbulentLoads:
         speed_std: float = 0.0,
         sums: NDArray | None = None,
     ):
-        self.wind, self.speed, self.speed_std = wind, loads.state.rotor_speed, speed_std
-        self.grid, blades = grid, loads.state.kinematics.structure.rotor.blades
+        self.wind = wind
+        self.speed = loads.state.rotor_speed
+        self.speed_std = speed_std
+        self.grid = grid
+        blades = loads.state.kinematics.structure.rotor.blades
         locked = loads.state.kinematics.locked
         self.orders = blades * np.arange(1 if locked else _ORDERS + 1)
         position, on_blades = _blade_weights(loads, effective, needed, sums)
         on_tower = (loads.tower_sensitivity @ loads.air.wind.axes) * needed[:, None]
         (self.blades, on_blades), (self.tower, on_tower) = map(_principal, (on_blades, on_tower))
-        pose, rank = loads.state.pose, on_blades.shape[1]
+        pose = loads.state.pose
+        rank = on_blades.shape[1]
         azimuth = 2 * np.pi * np.arange(len(position)) / len(position)
         plane = loads.air.wind.axes[:, 1:]
         at_blades, at_tower = (
@@ -102,8 +106,11 @@ class TurbulentLoads:
         weights = np.zeros((len(omega), 2, *self.table.shape[1:4]))
         weights[:, 0, 0] = np.moveaxis(band_means(self._densities, omega), -1, 0)
         if len(self.orders) > 1:
+            # Each harmonic moves the spectrum up and down; the varying rotor speed widens it.
             cells = 0.1 * coherence_rate(self.wind, 0.0) * self.wind.mean_speed * _CELLS
-            centre, width, edges = (cells[1:] + cells[:-1]) / 2, np.diff(cells), band_edges(omega)
+            centre = (cells[1:] + cells[:-1]) / 2
+            width = np.diff(cells)
+            edges = band_edges(omega)
             variance = np.moveaxis(self._densities(centre) * width, -1, 0)
             for k, order in enumerate(self.orders[1:], start=1):
                 spread = np.hypot(order * self.speed_std, 0.6 * width)
@@ -117,14 +124,16 @@ class TurbulentLoads:
         real, imag = table.reshape(2, weights[0, 0].size, -1)
         above, below = weights.reshape(len(omega), 2, -1).swapaxes(0, 1)
         out = np.empty((len(omega), real.shape[1]), dtype=complex)
-        out.real, out.imag = _single(above + below) @ real, _single(above - below) @ imag
+        out.real = _single(above + below) @ real
+        out.imag = _single(above - below) @ imag
         return out.reshape(len(omega), *table.shape[-2:])
 
     def _densities(self, offset: NDArray) -> NDArray:
         """Return the spectra (3, r, n) of the components, shared between the tabulated rates."""
         spectra = np.vstack([wind_spectrum(self.wind, offset), side_spectra(self.wind, offset)])
         spectra *= self.grid.attenuation(offset)
-        rate, known = coherence_rate(self.wind, offset), np.log(self.rates)
+        rate = coherence_rate(self.wind, offset)
+        known = np.log(self.rates)
         shares = np.array([np.interp(np.log(rate), known, unit) for unit in np.eye(len(known))])
         # The sums fall with a power of the rate between 0 and 2; the first is taken out.
         return spectra[:, None] * shares * self.rates[:, None] / np.clip(rate, *self.rates[[0, -1]])
@@ -134,7 +143,8 @@ class TurbulentLoads:
         omega = coherence_rate(self.wind, 0.0) * self.wind.mean_speed * np.geomspace(0.1, 300, 9)
         spectra = real_product(self.rows, self.cross_spectra(omega))
         left = np.einsum("nid,id->ni", spectra.real, self.rows)
-        whole, pivots = np.maximum(left, 1e-300), []
+        whole = np.maximum(left, 1e-300)
+        pivots = []
         factor = np.zeros((*left.shape, self.rows.shape[1]), dtype=complex)
         for k in range(self.rows.shape[1]):
             rest = importance * (left / whole).mean(axis=0)
@@ -155,6 +165,7 @@ class TurbulentLoads:
         """
         chosen = self.rows[self.pivots]
         loads = self.cross_spectra(omega, chosen).conj()  # (n, k, d), one input after the other
+        # Gram-Schmidt: each input is what remains of its row after the inputs before it.
         whole = np.einsum("kd,nkd->kn", chosen, loads.real)
         spectra = np.zeros_like(whole)
         for k, row in enumerate(chosen):
@@ -176,13 +187,15 @@ def _blade_weights(
     The wind inputs come first. All but the rotor-effective wind speed are least-squares fits of
     their pattern to the wind over the disk.
     """
-    elements, axes = loads.elements, loads.air.wind.axes
+    elements = loads.elements
+    axes = loads.air.wind.axes
     uniform = np.broadcast_to(np.eye(3)[:, None, None], (3, *elements.relative.shape[1:]))
     by_skew = loads.loads_of(loads.flow_change(uniform) * [0.0, 0.0, 0.0, 1.0]).T
     local = loads.sensitivity[..., :2] @ elements.axes[0] + by_skew / loads.flow.shape[1]
     position = loads.refined(elements.points.position[0])
     rows = loads.refined(local @ axes) / len(position)
-    blade, patterns = loads.air.aerodynamics.blade, loads.wind_patterns(position) @ axes
+    blade = loads.air.aerodynamics.blade
+    patterns = loads.wind_patterns(position) @ axes
     fits = patterns * (blade.radius * blade.length)[:, None]
     fits /= (fits * patterns).sum(axis=(1, 2, 3), keepdims=True)
     if effective is not None:
@@ -226,8 +239,9 @@ def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[N
     table = np.zeros((2, len(weights), 3, _RATES, *[weights.shape[2]] * 2), dtype=np.float32)
     for k, harmonic in enumerate(weights[:, used].transpose(0, 3, 2, 1)):
         d = np.flatnonzero(harmonic.any(axis=(0, 2))).max(initial=0) + 1  # the tower has order 0
-        for real, imag, own in zip(*table[:, k, ..., :d, :d], harmonic[:, :d], strict=True):
-            a, b = _single(own.real), _single(own.imag)
+        for real, imag, component in zip(*table[:, k, ..., :d, :d], harmonic[:, :d], strict=True):
+            a = _single(component.real)
+            b = _single(component.imag)
             smoothed = a @ coherence
             real += smoothed @ a.T
             if b.any():

@@ -87,7 +87,8 @@ class RotorInWind:
         """Return the `ROTOR_SIGNALS` (t, k, c) for periodic inputs (t, 3, c)."""
         if step not in self._steps:
             self._steps[step] = RotorStep(self.rotor, step, self.within)
-        advance, lead = self._steps[step], inputs[-round(_LEAD * self.rotor.time_scale / step) :]
+        advance = self._steps[step]
+        lead = inputs[-round(_LEAD * self.rotor.time_scale / step) :]
         state, _ = advance.integrate(
             advance.start(lead[: len(lead) // 4 + 1, 0].mean(axis=0)), lead
         )
@@ -175,7 +176,8 @@ def simulate_sample(
         to_feedback = _feedback_response(wind, records, inputs, signals)
     weights = records.within_group
     means = records.by_group(signals.mean(axis=0) * weights).sum(axis=-1)
-    minima, maxima = signals.min(axis=0), signals.max(axis=0)
+    minima = signals.min(axis=0)
+    maxima = signals.max(axis=0)
     varying = np.empty(signals.shape, np.float32)
     np.subtract(signals, means.mean(axis=0)[:, None], out=varying)
     varying[:, maxima.max(axis=1) == minima.min(axis=1)] = 0.0
@@ -237,7 +239,8 @@ def identify(
     feedback = np.tensordot(weights, sample.to_feedback, 1)
     power = products[:, _INSTRUMENT, _INSTRUMENT].real
     driven = power > _CALM**2 * power.max()
-    omega, products = sample.records.omega[driven], products[driven]
+    omega = sample.records.omega[driven]
+    products = products[driven]
     feedback = _smoothed(omega, feedback[driven])
     residual = np.tile(np.eye(_SIGNALS, _WIND + 1, dtype=complex), (len(omega), 1, 1))
     residual[..., _VELOCITY:_RELATIVE] = -feedback
@@ -264,7 +267,8 @@ def _smoothed(omega: NDArray, values: NDArray) -> NDArray:
     """Average values (f, ...) over a band whose width is proportional to the frequency."""
     half = np.maximum(np.round(_BAND * omega / (omega[1] - omega[0])), 1).astype(int)
     index = np.arange(len(omega))
-    low, high = np.maximum(index - half, 0), np.minimum(index + half + 1, len(omega))
+    low = np.maximum(index - half, 0)
+    high = np.minimum(index + half + 1, len(omega))
     total = np.concatenate([np.zeros_like(values[:1]), np.cumsum(values, axis=0)])
     return ((total[high] - total[low]).T / (high - low)).T
 
@@ -325,10 +329,12 @@ class RotorStatistics:
 
 def rotor_statistics(sample: Sample, weights: NDArray | None = None) -> RotorStatistics:
     """Return the statistics of a sample, by default with equal weights (g,) of its groups."""
-    weights, records = sample.equal_weights if weights is None else weights, sample.records
+    weights = sample.equal_weights if weights is None else weights
+    records = sample.records
     mean = weights @ sample.means
     variance = weights @ sample.mean_squares - (mean - sample.means.mean(axis=0)) ** 2
-    lowest, highest = sample.minima.min(axis=1), sample.maxima.max(axis=1)
+    lowest = sample.minima.min(axis=1)
+    highest = sample.maxima.max(axis=1)
     return RotorStatistics(
         mean=np.clip(mean, lowest, highest),
         std=np.sqrt(np.maximum(variance, 0.0)) * (highest > lowest),

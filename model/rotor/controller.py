@@ -89,7 +89,8 @@ def notch(frequency: float, numerator: float, denominator: float) -> Filter:
     numerator, denominator : float
         Damping ratios of zeros and poles.
     """
-    middle, square = 2 * frequency, frequency**2
+    middle = 2 * frequency
+    square = frequency**2
     return Filter(
         numerator=np.array([1.0, middle * numerator, square]),
         denominator=np.array([1.0, middle * denominator, square]),

@@ -38,7 +38,8 @@ class ThrustCumulants:
         """Return the cumulants (...) of channels with transfer functions (..., n) at omega (n)."""
         single = (_band_means(self.omega, omega, to_wind) @ self.projection).real
         pair = (single[..., None] * single[..., None, :]).reshape(*single.shape[:-1], -1)
-        third, fourth = pair @ self.third.mean(axis=0), pair @ self.fourth.mean(axis=0)
+        third = pair @ self.third.mean(axis=0)
+        fourth = pair @ self.fourth.mean(axis=0)
         return (third * single).sum(axis=-1), (fourth * pair).sum(axis=-1)
 
     def weighted(self, weights: NDArray) -> ThrustCumulants:
@@ -74,14 +75,14 @@ def thrust_cumulants(
     rows /= np.maximum(np.linalg.norm(rows, axis=1, keepdims=True), 1e-300)
     basis = np.linalg.svd(rows, full_matrices=False)[2].copy().view(complex)
     transfer = (basis / size).astype(np.complex64)[:, None]
-    found = np.array(
+    cumulants = np.array(
         [
             _joint_cumulants(transfer * (linear + residual).T, p)
             - _joint_cumulants(transfer * linear.T, p)
             for linear, residual, p in slow
         ]
     )
-    third, fourth = np.split(found, [len(basis)], axis=-1)
+    third, fourth = np.split(cumulants, [len(basis)], axis=-1)
     return ThrustCumulants(
         omega=lines, projection=(basis.conj() * size).T, third=third, fourth=fourth
     )
@@ -96,11 +97,13 @@ def _band_means(lines: NDArray, omega: NDArray, transfer: NDArray) -> NDArray:
 
 def _joint_cumulants(amplitudes: NDArray, probability: NDArray) -> NDArray:
     """Return third and fourth cumulants side by side (r², r + r²), of amplitudes (r, c, f)."""
-    r, count = len(amplitudes), 2 * amplitudes.shape[-1]
+    r = len(amplitudes)
+    count = 2 * amplitudes.shape[-1]
     single = fourier.series(amplitudes, count, axis=-1).reshape(r, -1)
     weights = np.repeat(probability / count, count).astype(single.dtype)
     single -= (single @ weights)[:, None]
     pair = (single[:, None] * single).reshape(r * r, -1)
-    weighted, second = pair * weights, pair @ weights
+    weighted = pair * weights
+    second = pair @ weights
     # The three Gaussian terms are equal once all four indices belong to one channel.
     return np.hstack([weighted @ single.T, weighted @ pair.T - 3 * np.outer(second, second)])

@@ -22,11 +22,14 @@ _LEVELS = 64  # at which upcrossings between records are counted
 @compiled
 def record_damage(records: NDArray, exponent: float) -> NDArray:
     """Return the sums (c,) of rangeᵐ over the rainflow cycles of periodic records (c, t)."""
-    out, stack = np.zeros(len(records)), np.empty(records.shape[1] + 2)
+    out = np.zeros(len(records))
+    stack = np.empty(records.shape[1] + 2)
     for c, record in enumerate(records):
-        count, top = _turning_points(record, stack), 0
+        count = _turning_points(record, stack)
+        top = 0
         for k in range(1, count):  # the stack overwrites the points that have been read
-            value, top = stack[k], top + 1
+            value = stack[k]
+            top = top + 1
             while top >= 2 and abs(value - stack[top - 1]) >= abs(stack[top - 1] - stack[top - 2]):
                 out[c] += abs(stack[top - 1] - stack[top - 2]) ** exponent
                 top -= 2
@@ -43,12 +46,16 @@ def _turning_points(record: NDArray, points: NDArray) -> int:
     start = 0
     for t in range(len(record)):  # Numba's argmax takes half a second to compile
         start = t if record[t] > record[start] else start
-    before, count, rising = record[start], 0, True
+    before = record[start]
+    count = 0
+    rising = True
     for part in (record[start + 1 :], record[: start + 1]):
         for value in part:  # without branches, which the processor cannot predict here
             points[count] = before
             now = (value > before) | (rising & (value == before))
-            count, before, rising = count + (now != rising), value, now
+            count = count + (now != rising)
+            before = value
+            rising = now
     points[count] = before
     return count + 1
 
@@ -63,9 +70,11 @@ def transition_damage(
     """
     edges, width = np.linspace(minima.min(), maxima.max(), _LEVELS + 1, retstep=True)
     levels = edges[:-1, None] + width / 2
-    above, below = (maxima > levels) * 1.0, (minima < levels) * probability
+    above = (maxima > levels) * 1.0
+    below = (minima < levels) * probability
     both = above @ below.T
-    high, low = (above @ probability)[:, None] - both, below.sum(axis=1) - both
+    high = (above @ probability)[:, None] - both
+    low = below.sum(axis=1) - both
     crossings = high * low / np.maximum(high + low + both, 1e-300)
     weight = exponent * (exponent - 1) * np.maximum(levels - levels.T, 0.0) ** (exponent - 2)
     return max(float((weight * crossings).sum() * width**2), 0.0)

@@ -94,11 +94,13 @@ def random_records(
     The number of realisations is rounded up to equal groups of pairs. Turbulence that is slower
     than a record changes its mean wind speed. `refinement` divides the time step.
     """
-    count, step = STEPS * refinement, STEP * time_scale / refinement
+    count = STEPS * refinement
+    step = STEP * time_scale / refinement
     lines = fourier.harmonics(count, step)
     waves = fourier.spectral_amplitudes(lines, spectra.omega, spectra.wave_spectrum.T).T
     wind = _wind_amplitudes(lines, spectra.omega, spectra.wind_spectrum)
-    waves, wind = waves[..., None].astype(np.float32), wind[:, None].astype(np.float32)
+    waves = waves[..., None].astype(np.float32)
+    wind = wind[:, None].astype(np.float32)
     pairs = math.ceil(realisations / GROUPS / 2)
     groups = (_phasors(len(lines), pairs, seed, group) for group in range(GROUPS))
     of_wind, of_waves, weights = map(np.hstack, zip(*groups, strict=True))
@@ -154,7 +156,8 @@ def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[NDArray,
     proposed = order[np.searchsorted(np.cumsum(probability[order])[:-1], levels)]
     errors = (features[proposed] - 1) / probability[proposed, None]
     chosen = proposed[np.arange(count), _balanced(errors)]
-    weights, excess = 1 / probability[chosen], candidates[chosen, 0].real ** 2 - 1
+    weights = 1 / probability[chosen]
+    excess = candidates[chosen, 0].real ** 2 - 1
     for _ in range(4):  # Newton steps towards weights that give the record means their variance
         weights *= np.exp(-excess * np.clip(weights @ excess / (weights @ excess**2), -0.3, 0.3))
     return candidates[chosen].T, weights / weights.sum()
@@ -163,7 +166,8 @@ def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[NDArray,
 def _balanced(errors: NDArray) -> NDArray:
     """Choose one of p proposals in each of c strata, so that their errors (c, p, k) cancel."""
     errors = errors / np.sqrt(errors.var(axis=1).sum(axis=0))
-    choice, total = np.zeros(len(errors), dtype=int), errors[:, 0].sum(axis=0)
+    choice = np.zeros(len(errors), dtype=int)
+    total = errors[:, 0].sum(axis=0)
     for stratum in np.tile(np.arange(len(errors)), 2):
         totals = total + errors[stratum] - errors[stratum, choice[stratum]]
         choice[stratum] = np.argmin((totals**2).sum(axis=1))
@@ -178,14 +182,15 @@ def _features(phasors: NDArray) -> NDArray:
     The first is the score. The spectrum is Kaimal's for a time scale of 30 s; it need not be that
     of the load case, because it only determines the efficiency of the sampling.
     """
-    omega, lines = np.geomspace(0.002, 0.6, 200), fourier.harmonics(STEPS, STEP)[:_SLOW_HARMONICS]
+    omega = np.geomspace(0.002, 0.6, 200)
+    lines = fourier.harmonics(STEPS, STEP)[:_SLOW_HARMONICS]
     amplitude = _wind_amplitudes(lines, omega, (1 + 6 * 30.0 * omega / (2 * np.pi)) ** (-5 / 3))
-    found = []
+    measures = []
     for lag in _LAGS:
         gain = (amplitude / amplitude[1] / np.hypot(1, lag * lines)).astype(np.float32)
         wind = fourier.series(gain[:, None] * phasors.T, 2 * _SLOW_HARMONICS)
         fourth = (wind**2) ** 2
-        found += [(fourth**2 * fourth).mean(axis=0), fourth.mean(axis=0), fourth.max(axis=0)]
-        found.append(np.ptp(wind, axis=0) ** 4)
-    features = np.array([*found, phasors[:, 0].real ** 2], dtype=float).T
+        measures += [(fourth**2 * fourth).mean(axis=0), fourth.mean(axis=0), fourth.max(axis=0)]
+        measures.append(np.ptp(wind, axis=0) ** 4)
+    features = np.array([*measures, phasors[:, 0].real ** 2], dtype=float).T
     return features / features.mean(axis=0)

@@ -161,7 +161,8 @@ class RotorResponse:
 
     def equations(self, omega: NDArray, dofs: Sequence[str]) -> tuple[NDArray, NDArray]:
         """Return the signals per unit displacement (n, k, q) and per unit of wind (n, k)."""
-        gains, nacelle = self.at(omega), self.nacelle
+        gains = self.at(omega)
+        nacelle = self.nacelle
         by_motion = (gains[..., [1, 2, 0]] * [1.0, 1.0, -1.0]) @ nacelle.sensors(omega, dofs)
         if nacelle.slip is not None:
             position, velocity = reindex(nacelle.slip, nacelle.dofs, tuple(dofs))
@@ -206,7 +207,8 @@ def turbine_with_signals(
     torque_ratio : float
         Torque of the low-speed shaft over the generator torque.
     """
-    rotor, speed = structure.rotor, means[_SPEED]
+    rotor = structure.rotor
+    speed = means[_SPEED]
     sampling = rotor_sensitivity(rotor.diameter, rotor.blades, speed, turbine.wind_speed)
     hub = rotor_frame(structure, turbine.dofs, turbine.point)
     stiffness = turbine.stiffness.copy()

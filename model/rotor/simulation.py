@@ -81,7 +81,8 @@ class ControlledRotor:
     @property
     def assumed(self) -> time_step.AssumedRotor:
         """The rotor as the controller knows it."""
-        law, actual = self.controller.estimator or _NO_ESTIMATOR, self.performance
+        law = self.controller.estimator or _NO_ESTIMATOR
+        actual = self.performance
         radius = law.radius or actual.radius
         area = (law.air_density or actual.air_density) / 2 * np.pi * radius**2
         return time_step.AssumedRotor(
@@ -141,7 +142,8 @@ class ControlledRotor:
     @property
     def limits(self) -> NDArray:
         """Lower and upper limits (2, 5) that the controller sets to the `ROTOR_SIGNALS`."""
-        pitch, law = self.controller.pitch, self.controller.torque
+        pitch = self.controller.pitch
+        law = self.controller.torque
         highest = law.highest if law.constant_power else law.rated_torque
         torque = np.append(law.curve_torque, [min(law.lowest, 0.0), highest]) / self.gear_ratio
         out = np.tile([[-np.inf], [np.inf]], 5)
@@ -233,10 +235,14 @@ class RotorStep:
     """
 
     def __init__(self, rotor: ControlledRotor, step: float, within: float = 0.0):
-        self.rotor, self.step, self.control = rotor, float(step), rotor.controller
-        self.size, pitch = time_step.FIRST_FILTER, self.control.pitch
+        self.rotor = rotor
+        self.step = float(step)
+        self.control = rotor.controller
+        self.size = time_step.FIRST_FILTER
+        pitch = self.control.pitch
         self.filters: list[time_step.DiscreteFilter] = []
-        radius, area = float(rotor.performance.radius), float(rotor.performance.pressure_area)
+        radius = float(rotor.performance.radius)
+        area = float(rotor.performance.pressure_area)
         self.drivetrain = time_step.Drivetrain(
             radius,
             area,
@@ -297,7 +303,8 @@ class RotorStep:
         return (*parts, *[neutral] * (2 - len(parts)))
 
     def _pitch_law(self) -> time_step.PitchLaw:
-        law, smoother = self.control.pitch, self.control.smoother or _NO_SMOOTHER
+        law = self.control.pitch
+        smoother = self.control.smoother or _NO_SMOOTHER
         if law is None:
             none = self._filter(PASS)
             return time_step.PitchLaw(0.0, 0.0, 0.0, 0.0, 0.0, _curve(), _curve(), none, none, none)
@@ -315,7 +322,8 @@ class RotorStep:
         )
 
     def _estimator(self) -> time_step.Estimator:
-        law, gains = self.control.estimator or _NO_ESTIMATOR, np.zeros((2, 3))
+        law = self.control.estimator or _NO_ESTIMATOR
+        gains = np.zeros((2, 3))
         if law.kind == "kalman":
             wind, gains = kalman_gains(self.rotor, self.step)
             below = round(wind[0] / time_step.KALMAN_SPACING)
@@ -336,7 +344,8 @@ class RotorStep:
     def start(self, wind: ArrayLike) -> NDArray:
         """Return states (s, c) near the steady state in winds (c) [m/s]."""
         wind = np.maximum(np.atleast_1d(wind), self.drivetrain.minimum_wind, dtype=float)
-        (speed, pitch, torque), law = self.rotor.approximate_state(wind), self.law
+        speed, pitch, torque = self.rotor.approximate_state(wind)
+        law = self.law
         state = np.zeros((self.size, len(wind)))
         state[[time_step.SPEED, time_step.ESTIMATED_SPEED]] = speed
         state[[time_step.PITCH, time_step.PITCH_INTEGRAL]] = pitch
@@ -350,7 +359,8 @@ class RotorStep:
             (torque, [law.estimator.torque]),
         ):
             for row, matrix in filters:
-                a, b = matrix[:-1, :-1], matrix[:-1, -1:]
+                a = matrix[:-1, :-1]
+                b = matrix[:-1, -1:]
                 state[row : row + len(a)] = np.linalg.solve(np.eye(len(a)) - a, b) * value
         if self.wake.row:
             induction = time_step.look_up(self.wake.induction, self.wake.radius, speed, wind, pitch)
@@ -374,7 +384,8 @@ class RotorStep:
         state: NDArray,
         inputs: NDArray,
     ) -> tuple[NDArray, NDArray]:
-        state, inputs = np.array(state, float, order="C"), np.require(inputs, float, ["C", "W"])
+        state = np.array(state, float, order="C")
+        inputs = np.require(inputs, float, ["C", "W"])
         steps, _, count = inputs.shape
         out = np.empty((steps, len(OUTPUTS), count))
         work = np.empty((time_step.WORK_ROWS + self.size, count))
@@ -395,7 +406,8 @@ class RotorStep:
         """
         state = state.copy()
         state[time_step.SPEED], state[time_step.ACCELERATION] = speed, 0.0
-        held, no_wake = self.drivetrain._replace(inertia=np.inf), self.wake._replace(row=0)
+        held = self.drivetrain._replace(inertia=np.inf)
+        no_wake = self.wake._replace(row=0)
         state, outputs = self._integrate(held, no_wake, state, np.array([inputs]))
         return state, outputs[0, OUTPUTS.index("wind_estimate")]
 
@@ -453,7 +465,8 @@ def steady_state(
         Of `OUTPUTS`.
     """
     wind = np.atleast_1d(np.asarray(wind, dtype=float))
-    inputs, state = np.outer([1.0, 0.0, 0.0], wind), RotorStep(rotor, step).start(wind)
+    inputs = np.outer([1.0, 0.0, 0.0], wind)
+    state = RotorStep(rotor, step).start(wind)
     for now, seconds in (
         (max(step, _LONG_STEP * rotor.time_scale), duration),
         (step, _LAST_SECONDS),
@@ -465,8 +478,10 @@ def steady_state(
 
 def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArray, NDArray]:
     """Return speed, pitch and torque (c) at which the table gives at most the rated power."""
-    performance, control = rotor.performance, rotor.controller
-    law, radius = control.torque, performance.radius
+    performance = rotor.performance
+    control = rotor.controller
+    law = control.torque
+    radius = performance.radius
     fine = control.held_pitch if control.pitch is None else control.pitch.fine
     ratios = np.linspace(performance.tip_speed_ratio[0], performance.tip_speed_ratio[-1], 200)
     power = ratios * performance.torque_spline(ratios, [fine])[:, 0]
@@ -496,7 +511,8 @@ def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]
     """
     wind = np.arange(1.0, 40.0, time_step.KALMAN_SPACING)
     speed, pitch, _ = rotor.approximate_state(wind)
-    performance, assumed = rotor.known or rotor.performance, rotor.assumed
+    performance = rotor.known or rotor.performance
+    assumed = rotor.assumed
     length = _LENGTH * assumed.radius
     ratio = speed * assumed.radius / wind
     power = np.maximum(ratio * performance.torque_spline.ev(ratio, pitch), 0.05)
@@ -523,12 +539,14 @@ def _steady_covariance(dynamics: NDArray, noise: NDArray, measured: float) -> ND
 
     Solves the Riccati equation by doubling (E. K.-W. Chu et al., Int. J. Control 77, 2004).
     """
-    a, h = dynamics.swapaxes(1, 2), noise
+    a = dynamics.swapaxes(1, 2)
+    h = noise
     g = np.zeros_like(noise)
     g[:, 0, 0] = 1 / measured
     for _ in range(20):
         inverse = np.linalg.inv(np.eye(3) + g @ h)
         a_next = a @ inverse @ a
-        g, h = (g + a @ inverse @ g @ a.swapaxes(1, 2), h + a.swapaxes(1, 2) @ h @ inverse @ a)
+        g = g + a @ inverse @ g @ a.swapaxes(1, 2)
+        h = h + a.swapaxes(1, 2) @ h @ inverse @ a
         a = a_next
     return h

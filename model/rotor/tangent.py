@@ -127,7 +127,8 @@ def _plant(step: RotorStep, steady: NDArray, wind: float) -> Block:
     rows = [ts.SPEED, *wake, ts.PITCH, ts.TORQUE]
 
     def rates_and_outputs(values: NDArray) -> NDArray:
-        state, inputs = steady.repeat(values.shape[1], axis=1), np.outer([1, 0, 0], values[-1])
+        state = steady.repeat(values.shape[1], axis=1)
+        inputs = np.outer([1, 0, 0], values[-1])
         state[rows] = values[:-1]
         if wake:  # the stored induced velocity is the present one, so nothing is extrapolated
             state[-1] = step(state, *inputs)[0][-1]
@@ -152,8 +153,8 @@ def _sizes(step: RotorStep, steady: NDArray) -> NDArray:
     # A saturated integrator must return to its limit within one step.
     size[[ts.PITCH_INTEGRAL, ts.TORQUE_INTEGRAL, ts.LOW_INTEGRAL]] *= 1e-3
     for row, matrix in step.filters:
-        own = slice(row, row + len(matrix) - 1)
-        size[own] = size[own].max(initial=0.0)
+        states = slice(row, row + len(matrix) - 1)
+        size[states] = size[states].max(initial=0.0)
     return size
 
 
@@ -175,7 +176,10 @@ def _controller(step: RotorStep, steady: NDArray, wind: float) -> Block:
     kept = [k for k in range(n) if active[k] and k not in _STORED]
     states = dict(_NAMED[k] for k in kept if k in _NAMED)
     states |= numbered("controller_filter", len(kept) - len(states))
-    a, b, c, d = matrix[np.ix_(kept, kept)], matrix[kept, n:], matrix[n:, kept], matrix[n:, n:]
+    a = matrix[np.ix_(kept, kept)]
+    b = matrix[kept, n:]
+    c = matrix[n:, kept]
+    d = matrix[n:, n:]
     inverse = np.linalg.inv(np.eye(len(a)) + a)  # reverses the bilinear transform of the filters
     return Block(
         a=2 / step.step * inverse @ (a - np.eye(len(a))),

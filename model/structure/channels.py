@@ -62,9 +62,10 @@ def turbine_channels(
 
     The root moments need `blades`, and the loads above the tower base need the `tower`.
     """
-    kinematics, rotor = state.kinematics, state.kinematics.structure.rotor
-    above = (*_YAW_BEARING, *section_names(kinematics.sections)[12:])
-    names = (*ACCELERATIONS, *_BASE, *above * tower, *signals)
+    kinematics = state.kinematics
+    rotor = state.kinematics.structure.rotor
+    above = (*_YAW_BEARING, *section_names(kinematics.sections)[12:]) if tower else ()
+    names = (*ACCELERATIONS, *_BASE, *above, *signals)
     selection = reindex(np.eye(len(kinematics.rows)), kinematics.rows, names, 0)
     if blades and rotor.blades == 3:
         parts = state.pose.mbc[0] if kinematics.locked else np.eye(3)
@@ -106,19 +107,25 @@ def matrix_loads(
         replace(structure, blade=None), rigid, turbine.frame.heading, azimuth, tuple(sections), True
     )
     state = MeanState(kinematics, reindex(turbine.point, rigid, COORDINATES))
-    channels, own = turbine_channels(state, blades=False, tower=tower), structural_loads(state)
-    turned = _by_position(state, channels.selection, turbine.force[:6] - own.force[:6])
-    own = own.combined(channels.selection - channels.transfer @ np.eye(6, len(kinematics.rows)))
+    channels = turbine_channels(state, blades=False, tower=tower)
+    structural = structural_loads(state)
+    turned = _by_position(state, channels.selection, turbine.force[:6] - structural.force[:6])
+    # A channel is the whole load on the platform, corrected by what acts below its section.
+    structural = structural.combined(
+        channels.selection - channels.transfer @ np.eye(6, len(kinematics.rows))
+    )
     mass, damping, stiffness = (
         np.vstack([whole, channels.transfer @ whole[:6] + reindex(part, COORDINATES, rigid)])
         for whole, part in (
-            (turbine.mass, own.mass),
-            (turbine.damping, own.damping),
-            (turbine.stiffness, own.stiffness - turned),
+            (turbine.mass, structural.mass),
+            (turbine.damping, structural.damping),
+            (turbine.stiffness, structural.stiffness - turned),
         )
     )
     drag = turbine.tower_drag * _drag_below(channels, turbine, structure)
-    force = np.append(turbine.force, own.force + channels.transfer @ turbine.force[:6] - drag)
+    force = np.append(
+        turbine.force, structural.force + channels.transfer @ turbine.force[:6] - drag
+    )
     wind = turbine.wind_inputs.T
     by_wind = channels.transfer @ wind[:6]
     if turbine.wind_speed:

@@ -108,8 +108,8 @@ class Kinematics:
     @cached_property
     def rows(self) -> tuple[str, ...]:
         """Names of the p generalised forces, loads and accelerations."""
-        own = (*COORDINATES[:PITCH], *ROOT_ROWS, THRUST_ROW, TORQUE_ROW, *ACCELERATIONS)
-        return (*own, *section_names(self.sections))
+        names = (*COORDINATES[:PITCH], *ROOT_ROWS, THRUST_ROW, TORQUE_ROW, *ACCELERATIONS)
+        return (*names, *section_names(self.sections))
 
     @cached_property
     def heights(self) -> NDArray:
@@ -129,7 +129,8 @@ class Kinematics:
         The modes are fixed to the platform. If a mode is free in one direction only, the tower
         turns with the wind instead, so that the free mode keeps its direction to the rotor.
         """
-        free, turn = np.isin(TOWER_MODES, self.dofs), about_axis(self.heading, 2)
+        free = np.isin(TOWER_MODES, self.dofs)
+        turn = about_axis(self.heading, 2)
         if np.array_equal(free[:2], free[2:]) and not self.turning_tower:
             return np.eye(3)[[0, 0, 1, 1]], np.kron(turn[:2, :2], np.eye(2))
         return turn.T[[0, 0, 1, 1]], np.eye(4)
@@ -141,10 +142,13 @@ class Kinematics:
         Returns heights (n,), and translation (n, 3, 4), rotation (n, 3, 4) and shortening (n, 4, 4)
         per unit of the tower coordinates.
         """
-        tower, modes, (direction, mixing) = self.structure.tower, self.modes, self.tower_axes
+        tower = self.structure.tower
+        modes = self.modes
+        direction, mixing = self.tower_axes
         height = np.append(modes.height, self.heights)
         x = (height - tower.base_height) / tower.length
-        shape, slope = polynomial(tower.modes, x), polynomial(tower.modes, x, 1) / tower.length
+        shape = polynomial(tower.modes, x)
+        slope = polynomial(tower.modes, x, 1) / tower.length
         shape[x == 1] = 1.0  # the coefficients of a file sum to 1 only within their rounding
         nodes = np.r_[tower.base_height, modes.height, tower.top_height]
         known = np.concatenate([np.zeros((1, 4, 4)), modes.shortening, modes.top_shortening[None]])
@@ -193,12 +197,17 @@ class Pose:
     """
 
     def __init__(self, kinematics: Kinematics, coordinates: NDArray):
-        self.kinematics, self.coordinates = kinematics, coordinates
-        structure, rotor = kinematics.structure, kinematics.structure.rotor
-        self.origin, self.platform = coordinates[:, :3], attitude(coordinates[:, 3:6])
+        self.kinematics = kinematics
+        self.coordinates = coordinates
+        structure = kinematics.structure
+        rotor = kinematics.structure.rotor
+        self.origin = coordinates[:, :3]
+        self.platform = attitude(coordinates[:, 3:6])
         points, axes, translation, turn = self._bent_tower()
         count = structure.tower.nodes
-        self.tower, self.base, self.top = points[:, :count], points[:, count], points[:, count + 1]
+        self.tower = points[:, :count]
+        self.base = points[:, count]
+        self.top = points[:, count + 1]
         yaw = kinematics.heading + structure.yaw + coordinates[:, YAW]
         self.nacelle = axes[:, 1] @ about_axis(yaw, 2)
         self.shaft = self.nacelle @ about_axis(-rotor.tilt, 1)
@@ -226,8 +235,10 @@ class Pose:
         These are translations (b, n, 3, 4) of all points and rotations (b, s, 3, 4) of sections.
         """
         height, bending, slope, shortening = self.kinematics.tower_points
-        structure, bent = self.kinematics.structure, self.coordinates[:, None, TOWER, None]
-        sinking, slope = (shortening @ bent).swapaxes(2, 3), slope[structure.tower.nodes :]
+        structure = self.kinematics.structure
+        bent = self.coordinates[:, None, TOWER, None]
+        sinking = (shortening @ bent).swapaxes(2, 3)
+        slope = slope[structure.tower.nodes :]
         local = (bending @ bent)[..., 0] + np.append(structure.reference_point[:2], 0.0)
         local[..., 2] = height - (sinking @ bent)[..., 0, 0] / 2
         level = self.platform[:, None]
@@ -242,7 +253,8 @@ class Pose:
         self, centres: NDArray, axes: NDArray, translation: NDArray, top_turn: NDArray
     ) -> None:
         """Set the rows of tower, nacelle and rotor from the motions of `_bent_tower`."""
-        kinematics, count = self.kinematics, self.tower.shape[1]
+        kinematics = self.kinematics
+        count = self.tower.shape[1]
         sections = _twists(axes, centres).reshape(len(axes), -1, 6)
         rows = np.zeros((len(axes), len(kinematics.rows), 6))
         rows[:, :6] = _twists(np.broadcast_to(np.eye(3), self.platform.shape), self.origin)
@@ -258,7 +270,8 @@ class Pose:
         shift = translation[:, count + 1].swapaxes(1, 2) + np.cross(self.top[:, None], turn)
         rows[:, TOWER] = np.concatenate([shift, turn], axis=2)
         rows[:, YAW] = _twists(self.nacelle, self.top)[:, 5]
-        self.nacelle_rows, self.rotor_rows = rows, rows.copy()
+        self.nacelle_rows = rows
+        self.rotor_rows = rows.copy()
         shaft = _twists(self.shaft, self.apex)
         self.rotor_rows[:, [DRIVETRAIN, GENERATOR]] = shaft[:, 3, None]
         self.rotor_rows[:, _HUB] = shaft[:, [0, 3]]
@@ -326,7 +339,8 @@ class BladePoints:
             for values in (self.modes.shape, self.modes.slope, self.modes.shortening)
         )
         along = radius[:, None] - self._sinking @ pose.deflection[..., None] / 2
-        local, self._prebend = np.concatenate([shape, along], axis=-1), np.reshape(prebend, (-1, 1))
+        local = np.concatenate([shape, along], axis=-1)
+        self._prebend = np.reshape(prebend, (-1, 1))
         if self._prebend.any():  # the offset turns with the section, to second order
             out = self.slope[..., :1]
             local += self._prebend * np.concatenate([[1.0, 0.0] - out * self.slope / 2, -out], -1)
@@ -347,10 +361,12 @@ class BladePoints:
 
     def loads(self, force: NDArray) -> NDArray:
         """Return the rows (b, a, p) of forces (b, a, n, 3), as if each acted on all blades."""
-        pose, structure = self.pose, self.pose.kinematics.structure
+        pose = self.pose
+        structure = self.pose.kinematics.structure
         products = self.position.swapaxes(2, 3) @ force
         moment = (products - products.swapaxes(2, 3))[..., [1, 2, 0], [2, 0, 1]]
-        total, blades = force.sum(axis=2), structure.rotor.blades
+        total = force.sum(axis=2)
+        blades = structure.rotor.blades
         rows = blades * np.concatenate([total, moment], axis=2) @ pose.rotor_rows.swapaxes(1, 2)
         local = force @ pose.pitched
         modal = np.tensordot(local[..., :2], self.modes.shape, 2)

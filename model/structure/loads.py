@@ -62,7 +62,8 @@ class MeanState:
     @cached_property
     def velocities(self) -> NDArray:
         """The motion per unit rate of each coordinate, as a sum (c, p) of virtual displacements."""
-        kinematics, position = self.kinematics, self.coordinates
+        kinematics = self.kinematics
+        position = self.coordinates
         velocities = np.eye(len(COORDINATES), len(kinematics.rows))
         velocities[PITCH] = 0.0  # the inertia loads of the pitching blade are neglected
         velocities[3:6, 3:6] = attitude_rate(position[3:6]).T
@@ -137,7 +138,8 @@ def structural_loads(state: MeanState) -> LinearLoads:
 
 def blade_weight(state: MeanState, pose: Pose) -> NDArray:
     """Return the rows (b, a, p) of the weight and the centrifugal forces of the blades."""
-    kinematics, rotor = state.kinematics, state.kinematics.structure.rotor
+    kinematics = state.kinematics
+    rotor = state.kinematics.structure.rotor
     points = pose.blade
     acceleration = np.zeros_like(points.position)
     if state.rotor_speed:
@@ -163,7 +165,8 @@ def _steady_loads(state: MeanState, pose: Pose) -> NDArray:
 
 def _mass(state: MeanState) -> NDArray:
     """Return the inertia loads (p, 23), with the accelerations of the IMU in their rows."""
-    kinematics, pose = state.kinematics, state.pose
+    kinematics = state.kinematics
+    pose = state.pose
     mass = mass_matrix(pose, state.velocities)
     sensor = pose.on_nacelle(kinematics.structure.accelerometer)[0]
     motion = point_motion(sensor) @ (state.velocities @ pose.nacelle_rows[0]).T
@@ -173,8 +176,10 @@ def _mass(state: MeanState) -> NDArray:
 
 def _gyroscopic(state: MeanState) -> NDArray:
     """Return the damping (p, 23) by Coriolis forces, and by the spin of hub and generator."""
-    kinematics, pose = state.kinematics, state.pose
-    rotor, drivetrain = kinematics.structure.rotor, kinematics.structure.drivetrain
+    kinematics = state.kinematics
+    pose = state.pose
+    rotor = kinematics.structure.rotor
+    drivetrain = kinematics.structure.drivetrain
     blade = pose.blade
     coriolis = 2 * rotor.node_mass[:, None] * kinematics.by_azimuth(blade.motion(state.velocities))
     inertia = rotor.hub_inertia + drivetrain.gear_ratio * drivetrain.generator_inertia
@@ -186,7 +191,8 @@ def _gyroscopic(state: MeanState) -> NDArray:
 def _springs(kinematics: Kinematics, rotor_speed: float) -> tuple[NDArray, NDArray]:
     """Return the elastic stiffness and the structural damping (p, 23)."""
     structure = kinematics.structure
-    rotor, mixing = structure.rotor, kinematics.tower_axes[1]
+    rotor = structure.rotor
+    mixing = kinematics.tower_axes[1]
     stiffness, damping = np.zeros((2, len(kinematics.rows), len(COORDINATES)))
     stiffness[TOWER, TOWER] = mixing.T @ kinematics.modes.stiffness @ mixing
     damping[TOWER, TOWER] = mixing.T @ kinematics.modes.damping @ mixing

@@ -46,8 +46,10 @@ def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
     momentum = pose.kinematics.modes.mass[:, None, None] * (velocities @ tower)
     mass = np.tensordot(tower, momentum, ((0, 2), (0, 2)))
 
-    axes, twists = pose.nacelle[0], pose.nacelle_rows[0]
-    nacelle, rotor = structure.nacelle, structure.rotor
+    axes = pose.nacelle[0]
+    twists = pose.nacelle_rows[0]
+    nacelle = structure.nacelle
+    rotor = structure.rotor
     centre = pose.on_nacelle(nacelle.centre)[0]
     head = rigid_mass(nacelle.mass, centre, axes @ nacelle.inertia @ axes.T)
     head += rigid_mass(rotor.hub_mass, pose.hub[0])
@@ -56,7 +58,8 @@ def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
     blade = pose.blade
     mass += blade.loads(rotor.node_mass[:, None] * blade.motion(velocities)).mean(axis=1).T
 
-    shaft, drivetrain = pose.shaft[0, :, 0], structure.drivetrain
+    shaft = pose.shaft[0, :, 0]
+    drivetrain = structure.drivetrain
     hub = pose.rotor_rows[0, :, 3:] @ shaft
     generator = twists[:, 3:] @ shaft
     generator[GENERATOR] = drivetrain.gear_ratio
@@ -101,7 +104,8 @@ def elastodyn_mass(
     ValueError
         A degree of freedom has no model (teeter, furl).
     """
-    dofs, count = tuple(dofs), structure.rotor.blades
+    dofs = tuple(dofs)
+    count = structure.rotor.blades
     blades = tuple(f"blade{k + 1}_{mode}" for mode in BLADE_MODES for k in range(count))
     shared = tuple(name for name in COORDINATES[:PITCH] if name not in BLADE_DOFS)
     known = shared if structure.blade is None else shared + blades
@@ -161,7 +165,8 @@ def structural_matrices(
     position = dict(zip(modes, np.asarray(deflection), strict=True))
     rigid = replace(_without_generator(structure), blade=None)
     pose = upright_pose(rigid, position)
-    tower, q = pose.kinematics.modes, TOWER.stop
+    tower = pose.kinematics.modes
+    q = TOWER.stop
     mass = _mass_of(pose, q)[:q]
     point = pose.coordinates[0, :q]
     stiffness = np.pad(tower.stiffness, (6, 0))
@@ -185,7 +190,8 @@ def _weight_stiffness(pose: Pose, mass: NDArray) -> NDArray:
     It is the second derivative of the height of all masses, which roll, pitch, the rotation of the
     tower top and the shortening of the bent tower reduce.
     """
-    tower, moment = pose.kinematics.modes, _first_moment(mass)
+    tower = pose.kinematics.modes
+    moment = _first_moment(mass)
     stiffness = np.zeros_like(mass)
     stiffness[3, 3] = stiffness[4, 4] = -moment[2]
     stiffness[3:5, 5] = moment[:2]
@@ -218,7 +224,8 @@ def nacelle_motion(
 
     The point is measured from the tower top. Point and motion are in the axes of the nacelle.
     """
-    own, axes = with_platform(dofs), turn_about_z(structure.yaw)
+    own = with_platform(dofs)
+    axes = turn_about_z(structure.yaw)
     motion = tower_top_motion(structure, own, axes[:3, :3] @ position)
     return axes.T @ motion @ frame.motion(own, dofs)
 
@@ -226,7 +233,8 @@ def nacelle_motion(
 def tower_bending(tower: Tower, frame: Frame, dofs: Sequence[str], heights: ArrayLike) -> NDArray:
     """Return elastic translations and rotations (n, 6, q) in platform axes at heights (n,) [m]."""
     x = np.clip((np.asarray(heights, dtype=float) - tower.base_height) / tower.length, 0.0, 1.0)
-    shape, slope = polynomial(tower.modes, x), polynomial(tower.modes, x, 1) / tower.length
+    shape = polynomial(tower.modes, x)
+    slope = polynomial(tower.modes, x, 1) / tower.length
     shape[x == 1] = 1.0  # the coefficients of a file sum to 1 only within their rounding
     along = frame.axes[:, [int(mode.startswith("tower_ss")) for mode in TOWER_MODES]]
     about = np.cross([0.0, 0.0, 1.0], along, axis=0)

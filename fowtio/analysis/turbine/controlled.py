@@ -110,7 +110,8 @@ class ControlledTurbine:
 
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
         """Return the turbine in an operating condition that this model covers."""
-        speed, schedule = operation.wind_speed, model.controller
+        speed = operation.wind_speed
+        schedule = model.controller
         if not isinstance(schedule, RotorSchedule):
             loop = _ClosedLoop(self, model, operation, settings)
             if model.aerodynamics is None:
@@ -178,7 +179,8 @@ class ControlledTurbine:
 
 def _rigid_performance(model: Model) -> RotorPerformance:
     """Return the coefficients of the blade elements, which take longer than an operating point."""
-    aerodynamics, density = model.aerodynamics, model.air_density
+    aerodynamics = model.aerodynamics
+    density = model.air_density
     assert aerodynamics is not None
     key = content_key(aerodynamics.blade_elements(model.rotor), density)
     return stored("performance", key, lambda: aerodynamics.performance(model.rotor, density))
@@ -192,7 +194,8 @@ def _at_fixed_hub(
     These are `ControlledPoint.mean_errors` and the `relative_std_error`. With the hub at rest, all
     depend on the floater through its heel only.
     """
-    count, seed = settings.realisations or FEWEST_RECORDS, settings.seed
+    count = settings.realisations or FEWEST_RECORDS
+    seed = settings.seed
 
     def simulate() -> tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
         sample = sample_at_rest(in_wind, in_wind.records(spectra, count, seed))
@@ -222,13 +225,12 @@ class _ClosedLoop:
     def __init__(
         self, turbine: ControlledTurbine, model: Model, operation: Operation, settings: Settings
     ):
-        self.turbine, self.model, self.operation, self.settings = (
-            turbine,
-            model,
-            operation,
-            settings,
-        )
-        self.rotor, self.speed = turbine.rotor(model), operation.wind_speed
+        self.turbine = turbine
+        self.model = model
+        self.operation = operation
+        self.settings = settings
+        self.rotor = turbine.rotor(model)
+        self.speed = operation.wind_speed
         if np.cos(error := operation.yaw_error) < np.cos(_LARGEST_YAW_ERROR):
             raise ModelError(
                 f"the yaw error at {self.speed:g} m/s is {np.degrees(error):g}°, but an operating "
@@ -236,18 +238,21 @@ class _ClosedLoop:
                 "(PropagationDir and NacYaw of a deck), or set Turbine to parked or idling."
             )
         wind = turbulent_wind(operation, model.structure, model.options)
-        self.spectra, self.wind_std, self.within = None, 0.0, 0.0
+        self.spectra = None
+        self.wind_std = 0.0
+        self.within = 0.0
         if wind is not None and standard_deviation(wind):
             self.spectra = _rotor_turbulence(model, self.rotor, self.speed, wind)
             self.wind_std = float(
                 np.sqrt(np.trapezoid(self.spectra.wind_spectrum, self.spectra.omega))
             )
+            # The part of the turbulence that the rotor averages out still changes its mean loads.
             whole = wind_grid(model.structure, settings).variance(wind, self.spectra.omega)
             self.within = float(np.sqrt(max(whole - self.wind_std**2, 0.0)))
+        inflow = ", dynamic inflow" if self.rotor.inflow else ""
         self.note = (
             f"turbine at {self.speed:g} m/s in closed loop (thrust and torque from "
-            f"{Path(self.rotor.performance.source).name}"
-            f"{', dynamic inflow' * bool(self.rotor.inflow)})"
+            f"{Path(self.rotor.performance.source).name}{inflow})"
         )
 
     def first_estimate(self) -> TurbinePoint:
@@ -282,6 +287,7 @@ class _ClosedLoop:
         thrust, torque = self._aeroelastic(position, signals).hub_loads
         rigid = _rigid_performance(self.model)
         loads = mean_loads(rigid, _WIND_FACTORS * self.speed, signals[0], signals[1], self.within)
+        # The rigid, upright rotor is simulated in the wind that gives it the same torque.
         factor = float(np.interp(torque, np.maximum.accumulate(loads[1]), _WIND_FACTORS))
         point = self._simulate(factor, float(thrust / np.interp(factor, _WIND_FACTORS, loads[0])))
         controller = MeanController.about(self.rotor, point.in_wind.speed, self.wind_std, factor)
@@ -322,8 +328,10 @@ class _ClosedLoop:
 
     def _on_structure(self, means: np.ndarray) -> TurbinePoint:
         """Return the rigid rotor of the table on the structure, as `turbine_with_signals` needs."""
-        structure, mean = self.model.structure, dict(zip(ROTOR_SIGNALS, means, strict=True))
-        thrust, torque = mean["rotor_thrust"], mean["generator_torque"] * self.rotor.torque_ratio
+        structure = self.model.structure
+        mean = dict(zip(ROTOR_SIGNALS, means, strict=True))
+        thrust = mean["rotor_thrust"]
+        torque = mean["generator_torque"] * self.rotor.torque_ratio
         loads = replace(self._derivatives(means, self.speed), thrust=thrust, torque=torque)
         turbine = operating_turbine(structure, self.model.tower_modes, loads, collective=False)
         hub = rotor_frame(structure, turbine.dofs, turbine.point)
@@ -377,7 +385,8 @@ def _rotor_turbulence(
     model: Model, rotor: ControlledRotor, speed: float, wind: WindState
 ) -> Excitation:
     """Return the rotor-effective wind spectra at the nominal rotor speed."""
-    blades, torque = model.structure.rotor, rotor.controller.torque
+    blades = model.structure.rotor
+    torque = rotor.controller.torque
     turning = torque.tip_speed_ratio * speed / rotor.performance.radius or torque.rated_speed
     turning = float(np.clip(turning, torque.minimum_speed, torque.rated_speed))
     sampling = rotor_sensitivity(blades.diameter, blades.blades, turning, speed)

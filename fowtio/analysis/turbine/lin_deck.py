@@ -49,14 +49,16 @@ def deck_alerts(files: LinFiles, deck: Deck) -> Iterator[Alert]:
     FormatError
         The deck has other modules than the files, or a yawed nacelle.
     """
-    first, elastodyn = files.records[0], deck.elastodyn
+    first = files.records[0]
+    elastodyn = deck.elastodyn
     _check_modules(first, deck)
     if abs(yaw := np.degrees(deck.condition.nacelle_yaw)) > 1.0:  # a load case rotates the turbine
         hint = "Linearise with nacelle and wind along x, and give WindDir in the study"
         raise FormatError(elastodyn.path, None, "NacYaw 0", f"{yaw:g} deg", hint)
     if files.entry.deck is None or "generator_azimuth" in first.state_dof:
         return
-    remedy, name = "Name in LinDeck the deck that made the files.", elastodyn.path.name
+    remedy = "Name in LinDeck the deck that made the files."
+    name = elastodyn.path.name
     speed, expected = np.array([first.rotor_speed, elastodyn.rotor_speed]) * 30 / np.pi
     if abs(speed - expected) > SPEED_TOLERANCE * max(expected, 1.0):
         yield files.warning(f"rotor speed {speed:.4g} rpm, in {name} at {expected:.4g} rpm", remedy)
@@ -108,11 +110,13 @@ def deck_second_order(records: Sequence[Linearisation], path: Path) -> SecondOrd
 
     Raises FormatError or ValueError if the deck does not match the files or gives no mass.
     """
-    paths, speed = tuple(Path(r.source) for r in records), records[0].wind_speed or 0.0
+    paths = tuple(Path(r.source) for r in records)
+    speed = records[0].wind_speed or 0.0
     files = LinFiles(LinearisationEntry(wind_speed=speed, files=paths))
     deck = read_deck(path)
     _check_modules(files.records[0], deck)
-    structure, dofs = deck.elastodyn.structure, files.inputs.dofs
+    structure = deck.elastodyn.structure
+    dofs = files.inputs.dofs
     platform, *others = subtracted_parts(deck, np.zeros(6).tolist())
     added = sum((part.mass for part in others), np.zeros((6, 6)))
     reference = structure.reference_point
@@ -137,7 +141,8 @@ def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[ConstantM
         Platform, hydrostatics, infinite-frequency added mass, additional springs and dampers,
         moorings, and what HydroDyn's linearisation adds.
     """
-    platform, hydrodyn = lin_deck.elastodyn.structure.platform, lin_deck.hydrodyn
+    platform = lin_deck.elastodyn.structure.platform
+    hydrodyn = lin_deck.hydrodyn
     out = [platform_contribution(platform, lin_deck.gravity, lin_deck.elastodyn.path.name)]
     if hydrodyn is not None:
         name = hydrodyn.path.name
@@ -196,7 +201,8 @@ def _early_ballast(lin_deck: Deck, hydrodyn: HydroDyn) -> ConstantMatrices:
     for filling in hydrodyn.fillings:
         for tank in filling.tanks:
             length = tank.length * tank.fraction_below(filling.level)
-            axis, diameter = tank.frame[2], np.mean(tank.diameters)
+            axis = tank.frame[2]
+            diameter = np.mean(tank.diameters)
             density = lin_deck.density if filling.density is None else filling.density
             mass = density * np.pi / 4 * diameter**2 * length
             inertia += mass * diameter**2 / 16 * (np.eye(3) + np.outer(axis, axis))

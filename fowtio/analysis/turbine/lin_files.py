@@ -168,7 +168,8 @@ def written_mass(record: Linearisation) -> np.ndarray | None:
 
 def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
     """Yield alerts for omitted states, and for azimuths that do not average out."""
-    records, name = files.records, files.name
+    records = files.records
+    name = files.name
     first = records[0]
     prefixes = {state.split()[0] for state in first.state_names}
     if frozen := [module for prefix, module in _FROZEN.items() if prefix in prefixes]:

@@ -105,7 +105,8 @@ class LinearisedTurbine:
     @cached_property
     def rotor(self) -> FreeRotor:
         """The turbine with its generator free, for a closed loop."""
-        derivatives, turbine = self._derivatives, self._matrices
+        derivatives = self._derivatives
+        turbine = self._matrices
         needed = {
             "a turning rotor with a free generator": turbine.rotor_speed
             and GENERATOR in turbine.dofs,
@@ -195,8 +196,10 @@ class LinearisedTurbine:
     def _masses(self) -> tuple[Separation, Below]:
         """The files with the expected mass matrix of the turbine, and the masses below it."""
         files = self._derivatives
-        dofs, r = files.rigid_dofs, len(files.rigid_dofs)
-        point, azimuth = files.point[:r], self.files.records[0].azimuth
+        dofs = files.rigid_dofs
+        r = len(files.rigid_dofs)
+        point = files.point[:r]
+        azimuth = self.files.records[0].azimuth
         expected = self._known.mass(dofs, point, azimuth)
         masses = self._file_masses or self._known.masses(self.files)
         mass = mean_mass(self.files.records, masses, self._known.structure.rotor.blades)
@@ -242,7 +245,8 @@ class LinearisedTurbine:
         """Return the nearest candidate with a platform that makes up a measured mass (6, 6)."""
         if support[0, 0] < MAX_MISFIT * turbine_mass:  # rounding errors, or a yaw inertia alone
             return self._possible_masses[0]._replace(added=support)
-        point, free = self._derivatives.point[:6], self._derivatives.free[:6]
+        point = self._derivatives.point[:6]
+        free = self._derivatives.free[:6]
         # Added mass differs between the directions, whereas the mass of a platform does not.
         isotropic = np.ptp(np.diag(support)[:3][free[:3]]) < NEGLIGIBLE * support[0, 0]
         wet = [below for below in self._possible_masses if below.contents == "system"]
@@ -255,7 +259,8 @@ class LinearisedTurbine:
 
     def _best_mass(self, alone: Separation) -> Below:
         """Return the candidate with which the elastic forces of the tower are internal."""
-        files, point = self.files, self._derivatives.point[:6]
+        files = self.files
+        point = self._derivatives.point[:6]
         if not files.inputs.modes:
             return self._stated_mass()
 
@@ -302,7 +307,8 @@ class LinearisedTurbine:
     def _separation(self) -> Separation:
         """The files with the mass matrix of the turbine that was linearised."""
         expected = self._masses[0]
-        fitted, r = expected.with_fitted_mass(), len(self._derivatives.rigid_dofs)
+        fitted = expected.with_fitted_mass()
+        r = len(self._derivatives.rigid_dofs)
         if self._file_masses:  # their sum is known
             change = fitted.mass[:6, :6] - expected.mass[:6, :6]
             fitted = replace(fitted, support_mass=fitted.support_mass - change)
@@ -330,7 +336,8 @@ class LinearisedTurbine:
     @cached_property
     def _unseparated(self) -> TurbineMatrices:
         """The equations, still with the support's damping in the rows that no output measures."""
-        separated, files = self._separation, self._derivatives
+        separated = self._separation
+        files = self._derivatives
         forces = separated.forces * files.free[:, None]
         controls = None
         if files.input_point(PITCH) is not None:
@@ -352,7 +359,8 @@ class LinearisedTurbine:
 
     def _inertia_by_pitch(self) -> np.ndarray:
         """Return the change (q,) of the inertia forces M a as the pitch turns the blade modes."""
-        files, known = self._derivatives, self._known
+        files = self._derivatives
+        known = self._known
         if not (self._blades_accelerate and self._has_blade_masses):
             return np.zeros(len(files.dofs))
         ahead, behind = (
@@ -373,8 +381,10 @@ class LinearisedTurbine:
     @cached_property
     def _damping(self) -> np.ndarray:
         """The damping (q, q) of the turbine alone."""
-        files, separated = self._derivatives, self._separation
-        damping, r = np.array(self._unseparated.damping), len(files.rigid_dofs)
+        files = self._derivatives
+        separated = self._separation
+        damping = np.array(self._unseparated.damping)
+        r = len(files.rigid_dofs)
         if self._is_ill_conditioned:
             text = (
                 "four digits are too few for a turbine without a platform; its damping and the"
@@ -405,7 +415,8 @@ class LinearisedTurbine:
     @cached_property
     def _gust_force(self) -> np.ndarray:
         """The load (6,) per m/s of wind that a motion of the rotor causes."""
-        turbine, along = self._unseparated, self._separation.hub.translation[0]
+        turbine = self._unseparated
+        along = self._separation.hub.translation[0]
         has_input = self._derivatives.input_point(WIND) is not None
         # FAST v7's derivatives with respect to wind and to velocities differ by up to a half.
         if "tower_fa1" in turbine.dofs and (self.files.links(FAST7) or not has_input):
@@ -414,7 +425,9 @@ class LinearisedTurbine:
 
     def _support_damping(self) -> np.ndarray:
         """Return the candidate (6, 6) that leaves the damping of a rotor, or else an estimate."""
-        files, separated, declared = self.files, self._separation, self.files.entry.damping
+        files = self.files
+        separated = self._separation
+        declared = self.files.entry.damping
         terms = [part.damping for part in self._parts if part.damping.any()]
         sums = [
             sum(some, np.zeros((6, 6)))
@@ -423,7 +436,8 @@ class LinearisedTurbine:
         ]
         if self.candidates.certain and declared is None and not files.links(FAST7):
             return sums[0]
-        total, free = self._unseparated.damping[:6, :6], self._derivatives.free[:6]
+        total = self._unseparated.damping[:6, :6]
+        free = self._derivatives.free[:6]
         for damping in [*self.candidates.damping, *sums] if declared is None else [declared]:
             rest = total - separated.unmeasured(damping)
             slope = self._gust_force[0] or rest[0, 0]
@@ -446,7 +460,8 @@ class LinearisedTurbine:
                 f"LinDamping is missing or wrong: {self.files.name} has more damping than a rotor;"
                 " give the linear damping of the linearised platform"
             )
-        total, radius = self._unseparated.damping[:6, :6], self._known.local.rotor.diameter / 2
+        total = self._unseparated.damping[:6, :6]
+        radius = self._known.local.rotor.diameter / 2
         return separation.estimated_rotor_damping(total, self._gust_force, radius)
 
     # --- mean loads -------------------------------------------------------------------------------
@@ -471,7 +486,8 @@ class LinearisedTurbine:
 
     def _support_force(self) -> np.ndarray | None:
         """Return the load (6,) of everything but the tower on the platform, if it is known."""
-        below, point = self._masses[1], self._derivatives.point[:6]
+        below = self._masses[1]
+        point = self._derivatives.point[:6]
         gravity = self._known.structure.gravity
         if not self._derivatives.is_supported:
             return -gravity * self._separation.support_mass[:, 2]
@@ -484,7 +500,8 @@ class LinearisedTurbine:
     @cached_property
     def _mean_load(self) -> tuple[np.ndarray, float, float]:
         """The generalised forces (q,) at the operating point, and the rotor's thrust and torque."""
-        loads, files = self._mean_loads, self._derivatives
+        loads = self._mean_loads
+        files = self._derivatives
         balanced = np.zeros(6, bool)
         if files.wind_speed == 0:
             force = loads.force(0.0, 0.0, balanced)
@@ -510,7 +527,8 @@ class LinearisedTurbine:
 
     def _balanced_components(self) -> np.ndarray:
         """Return the loads (6,) that the equation of motion of the support gives reliably."""
-        loads, files = self._mean_loads, self._derivatives
+        loads = self._mean_loads
+        files = self._derivatives
         if np.isnan(loads.balance).any():
             return np.zeros(6, bool)
         # In heave, a small error of the buoyancy would exceed the aerodynamic force.
@@ -525,7 +543,8 @@ class LinearisedTurbine:
 
     def _estimated_thrust(self) -> float:
         """Return the thrust of FAST v7 files without a usable output, with a warning."""
-        files, thrust = self.files, self._mean_loads.thrust_from_slopes
+        files = self.files
+        thrust = self._mean_loads.thrust_from_slopes
         outputs = files.advice(
             f"{TOWER_BASE_LOADS[0]} and {TOWER_BASE_LOADS[4]} among the outputs",
             "RotThrust among the outputs and, if the blades are flexible, CalcStdy True",
@@ -545,7 +564,9 @@ class LinearisedTurbine:
     @cached_property
     def _matrices(self) -> TurbineMatrices:
         """The turbine in the motions that were linearised, about its base at still water."""
-        loads, separated, files = self._mean_loads, self._separation, self._derivatives
+        loads = self._mean_loads
+        separated = self._separation
+        files = self._derivatives
         force, thrust, torque = self._mean_load
         turbine = replace(
             self._unseparated,
@@ -556,7 +577,8 @@ class LinearisedTurbine:
             if files.wind_speed
             else 0.0,
         )
-        stiffness, r = np.array(turbine.stiffness), len(files.rigid_dofs)
+        stiffness = np.array(turbine.stiffness)
+        r = len(files.rigid_dofs)
         acceleration = loads.accelerations @ [1.0, thrust, torque]
         stiffness[:r, 6:r] -= separated.inertial_stiffness(acceleration)
         stiffness[:, :6] = separation.rigid_body_stiffness(turbine, separated.structure.gravity)
@@ -576,7 +598,8 @@ class LinearisedTurbine:
 
     def _with_blade_inputs(self, turbine: TurbineMatrices) -> TurbineMatrices:
         """Take the wind gradients and the rotational sampling from the blade node inputs."""
-        files, separated = self._derivatives, self._separation
+        files = self._derivatives
+        separated = self._separation
         mass = separated.mass + np.pad(separated.support_mass, (0, len(files.dofs) - 6))
         whole = second_order(files.record, reindex(mass, files.dofs, files.free_dofs, 0, 1))
         wind = wind_from_blade_inputs(self.files.records, whole, separated.structure.rotor.blades)
@@ -594,14 +617,15 @@ class LinearisedTurbine:
     @cached_property
     def _support_stiffness(self) -> np.ndarray:
         """The stiffness (6, 6) of the support, with the error of ElastoDyn's rotation step."""
-        files, separated = self._derivatives, self._separation
+        files = self._derivatives
+        separated = self._separation
         if not files.is_supported:
             return np.zeros((6, 6))
         accelerations = files.accelerations[:, :6]
         total = -separated.mass[:6] @ accelerations - separated.support_mass @ accelerations[:6]
         turbine = replace(self._unseparated, damping=self._damping, force=self._mean_load[0])
-        own = separation.rigid_body_stiffness(turbine, separated.structure.gravity)[:6]
-        return (total - own) * np.outer(files.free[:6], files.free[:6])
+        of_turbine = separation.rigid_body_stiffness(turbine, separated.structure.gravity)[:6]
+        return (total - of_turbine) * np.outer(files.free[:6], files.free[:6])
 
     def _floater_alerts(self) -> Iterator[Alert]:
         """Compare the stiffness that was removed from a whole floater with its replacement."""
@@ -623,11 +647,14 @@ class LinearisedTurbine:
 
     def _wind_alerts(self) -> Iterator[Alert]:
         """Yield a warning if the aerodynamic derivatives contradict the wind speed of the study."""
-        files, turbine, loads = self.files, self._unseparated, self._mean_loads
+        files = self.files
+        turbine = self._unseparated
+        loads = self._mean_loads
         if turbine.rotor_speed < IDLING or self._derivatives.input_point(WIND) is None:
             return
         if files.links(FAST7):  # its files do not state the wind speed
-            thrust, expected = loads.rotor_thrust, loads.thrust_from_slopes
+            thrust = loads.rotor_thrust
+            expected = loads.thrust_from_slopes
             if abs(thrust - expected) > WIND_RTOL * abs(thrust):
                 yield files.warning(
                     f"the thrust is {thrust / 1e3:.3g} kN, but at {turbine.wind_speed:g} m/s its"
@@ -643,7 +670,8 @@ class LinearisedTurbine:
 
     def _removed_parts(self) -> tuple[ConstantMatrices, ...]:
         """Return the parts that were found below the tower, for reports."""
-        below, free = self._masses[1], self._derivatives.free[:6]
+        below = self._masses[1]
+        free = self._derivatives.free[:6]
         restoring = "supporting springs"
         if below.contents == "system":
             restoring = "hydrostatics, weight and mooring"

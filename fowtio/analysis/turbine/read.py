@@ -59,6 +59,7 @@ def with_turbine(
     controller, table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController)
     points, rotors = _linearised(model, study, deck, known, files, closed_loop)
+    # The points are sorted by wind speed, so those that have a rotor are the last.
     in_loop = points[len(points) - len(rotors) :]
     tables = [points[: len(points) - len(rotors)]]
     if study.turbine is not None:
@@ -119,7 +120,9 @@ def _linearised(
         )
     floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
     of_study = Candidates(known, floater)
-    points, rotors, problems = [], [], []
+    points = []
+    rotors = []
+    problems = []
     for row in files:
         candidates, notes = _candidates(row, deck, of_study)
         turbine = LinearisedTurbine(row, candidates, by_blades)
@@ -145,7 +148,8 @@ def _candidates(
     files: LinFiles, deck: Deck | None, of_study: Candidates
 ) -> tuple[Candidates, list[str | Alert]]:
     """Return the parts of the deck that made some files, or else those of the study, with notes."""
-    path, notes = files.entry.deck, list[str | Alert]()
+    path = files.entry.deck
+    notes = list[str | Alert]()
     if path is None and deck is not None and (path := deck_beside(files.entry.files[0])):
         notes.append(f"{files.name}: made by the deck beside it, {path.name}")
     if path is None:
@@ -214,7 +218,8 @@ def _controller(
     if deck is None:
         return None, None
     servodyn = None if study.wind_speeds else deck.servodyn
-    condition, ratio = deck.condition, read_input(deck.elastodyn.path).number("GBRatio", 1.0)
+    condition = deck.condition
+    ratio = read_input(deck.elastodyn.path).number("GBRatio", 1.0)
     if study.rotor is None:
         if study.wind_speeds or not deck.can_operate:
             return None, None

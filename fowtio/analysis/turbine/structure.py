@@ -170,7 +170,7 @@ def possible_masses(files: LinFiles, platform: np.ndarray, added: np.ndarray) ->
 
 def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
     """Yield what keeps the linearisations of a study without a deck from giving the turbine."""
-    unknown = [each for each in files if each.entry.deck is None]
+    unknown = [row for row in files if row.entry.deck is None]
     yield from _missing_columns(study, unknown)
     if study.parts.elastodyn or len(unknown) < len(files):
         return
@@ -179,13 +179,13 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
         return
     reference = _reference(files)
     known = PLATFORM_DOFS + reference.inputs.modes if reference else ()
-    for each in files:
-        needed = each.inputs.dofs if each.mass is None else each.inputs.modes
+    for row in files:
+        needed = row.inputs.dofs if row.mass is None else row.inputs.modes
         if not set(needed) <= set(known):
-            advice = each.advice("LinInputs 2 and all six platform motions", "MdlOrder 2")
-            text = f"EDFile is missing: the files give no mass matrix for {each.name}; name an"
+            advice = row.advice("LinInputs 2 and all six platform motions", "MdlOrder 2")
+            text = f"EDFile is missing: the files give no mass matrix for {row.name}; name an"
             text += f" ElastoDyn input file of the turbine, or linearise with {advice}"
-            yield Problem(text, study.path, each.entry.line)
+            yield Problem(text, study.path, row.entry.line)
             return
     assert reference is not None
     required = [
@@ -198,15 +198,16 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
 
 def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
     """Yield the columns of table NLin that files with a rigid tower cannot do without."""
-    parked = any(each.entry.wind_speed == 0 for each in files)
-    for each in (each for each in files if not (each.inputs.modes or each.inputs.complete)):
-        entry, record = each.entry, each.records[0]
-        if entry.contents == "auto" and each.mass is None and not each.moored:
-            text = f"Contents is missing: what {each.name} contains ({', '.join(CONTENTS)})"
+    parked = any(row.entry.wind_speed == 0 for row in files)
+    for row in (row for row in files if not (row.inputs.modes or row.inputs.complete)):
+        entry = row.entry
+        record = row.records[0]
+        if entry.contents == "auto" and row.mass is None and not row.moored:
+            text = f"Contents is missing: what {row.name} contains ({', '.join(CONTENTS)})"
             yield Problem(text, study.path, entry.line)
-        measured = each.inputs.columns(WIND_INPUT) or output_index(record, "TwrBsFxt") is not None
-        if entry.damping is None and each.links("HydroDyn", FAST7) and not (parked or measured):
-            text = f"LinDamping is missing: the linear damping of the platform in {each.name}"
+        measured = row.inputs.columns(WIND_INPUT) or output_index(record, "TwrBsFxt") is not None
+        if entry.damping is None and row.links("HydroDyn", FAST7) and not (parked or measured):
+            text = f"LinDamping is missing: the linear damping of the platform in {row.name}"
             yield Problem(text, study.path, entry.line)
 
 
@@ -224,7 +225,8 @@ def identified_structure(
     """
     reference = _reference(files)
     assert reference is not None
-    inputs, values = reference.inputs, _geometry(study, reference)
+    inputs = reference.inputs
+    values = _geometry(study, reference)
     point = values.pop("reference_point")
     bare = _raised(TurbineGeometry(**values).structure(gravity), -point[2])
     body = rigid_mass(platform.mass, platform.centre, platform.inertia)
@@ -240,7 +242,8 @@ def identified_structure(
 
 
 def _notes(name: str, structure: TurbineStructure, mass: np.ndarray) -> Iterator[str | Alert]:
-    tower, sensor = structure.tower, ", ".join(f"{v:z.2f}" for v in structure.accelerometer)
+    tower = structure.tower
+    sensor = ", ".join(f"{v:z.2f}" for v in structure.accelerometer)
     yield (
         f"turbine identified from {name} with a mass of {mass[0, 0] / 1e3:.4g} t, a tower from"
         f" {tower.base_height:.4g} to {tower.top_height:.4g} m, the hub at"
@@ -260,12 +263,12 @@ def _notes(name: str, structure: TurbineStructure, mass: np.ndarray) -> Iterator
 def _reference(files: Sequence[LinFiles]) -> LinFiles | None:
     """Return the files with a mass matrix that have the most motions and the least else."""
     return min(
-        (each for each in files if each.mass is not None),
-        key=lambda each: (
-            -len(each.inputs.modes),
-            -len(set(each.inputs.dofs) & set(PLATFORM_DOFS)),
-            each.moored,
-            each.entry.wind_speed,
+        (row for row in files if row.mass is not None),
+        key=lambda row: (
+            -len(row.inputs.modes),
+            -len(set(row.inputs.dofs) & set(PLATFORM_DOFS)),
+            row.moored,
+            row.entry.wind_speed,
         ),
         default=None,
     )
@@ -273,9 +276,12 @@ def _reference(files: Sequence[LinFiles]) -> LinFiles | None:
 
 def _geometry(study: Study, files: LinFiles) -> dict[str, Any]:
     """Return the geometry of the files, with the values that the study gives in its place."""
-    point, found = study.geometry.get("reference_point", np.zeros(3)), files.inputs.geometry()
-    found |= {key: found[key] + point[2] for key in ("base_height", "top_height") if key in found}
-    return {**found, **study.geometry, "reference_point": point}
+    point = study.geometry.get("reference_point", np.zeros(3))
+    geometry = files.inputs.geometry()
+    geometry |= {
+        key: geometry[key] + point[2] for key in ("base_height", "top_height") if key in geometry
+    }
+    return {**geometry, **study.geometry, "reference_point": point}
 
 
 def _turbine_mass(
@@ -283,9 +289,10 @@ def _turbine_mass(
 ) -> np.ndarray:
     """Return the mass matrix (r, r) of the upright turbine alone."""
     assert files.mass is not None
-    inputs, tower = files.inputs, bare.tower
+    inputs = files.inputs
+    tower = bare.tower
     turn = platform_rotation(PLATFORM_DOFS + inputs.modes, inputs.axes)
-    free = np.diag(files.mass) > 0
+    free = np.diag(files.mass) > 0  # the rows of locked motions are zero
     above = inputs.mass_above(tower.base_height) if inputs.complete else np.full((6, 6), np.nan)
     left = (files.mass[0, 0] - candidates[-1].mass(inputs.point)[0, 0]) / 1e3
     reason = f"the remaining {left:.4g} t do not have the mass distribution of a turbine"
@@ -312,5 +319,6 @@ def _turbine_mass(
 
 def _raised(structure: TurbineStructure, height: float) -> TurbineStructure:
     tower = structure.tower
-    base, top = tower.base_height + height, tower.top_height + height
+    base = tower.base_height + height
+    top = tower.top_height + height
     return replace(structure, tower=replace(tower, base_height=base, top_height=top))

@@ -114,7 +114,8 @@ class TabulatedTurbine:
 
     def _adapted(self, point: TurbinePoint, model: Model) -> TurbinePoint:
         """Return a point with the degrees of freedom and the structure of a model."""
-        turbine, notes = point.matrices, point.notes
+        turbine = point.matrices
+        notes = point.notes
         changed = differences(replace(self.structure, platform=model.platform), model.structure)
         if turbine.wind_speed > 0:
             changed += differences(self.aerodynamics, model.aerodynamics, "aerodynamics")
@@ -196,10 +197,11 @@ def with_locked_dofs(
     modes = tuple(d for d in rigid if d in TOWER_MODES)
     bent = dict(zip(turbine.dofs, turbine.point, strict=True))
     still = structural_matrices(structure, modes)
-    own = dict(zip(still.dofs, still.point, strict=True))
-    parked = structural_matrices(structure, modes, [bent.get(m, own[m]) for m in modes])
+    under_weight = dict(zip(still.dofs, still.point, strict=True))
+    parked = structural_matrices(structure, modes, [bent.get(m, under_weight[m]) for m in modes])
     names = tuple(dict.fromkeys((*rigid, *turbine.dofs)))
-    structural, extended = widen(turbine_contribution(parked), names), turbine.with_dofs(names)
+    structural = widen(turbine_contribution(parked), names)
+    extended = turbine.with_dofs(names)
     known = np.isin(names, turbine.dofs)
     masks = dict.fromkeys(("mass", "damping", "stiffness"), np.outer(known, known))
     masks |= {"force": known, "point": known}

@@ -73,8 +73,11 @@ def in_turbulence(model: Model, point: TurbinePoint, wind: WindState | None) -> 
     """
     if model.thrust_table is None or wind is None:
         return point
-    turbine, rotor, path = point.matrices, model.rotor, Path(model.thrust_table.source)
-    speed, std = turbine.wind_speed, standard_deviation(wind)
+    turbine = point.matrices
+    rotor = model.rotor
+    path = Path(model.thrust_table.source)
+    speed = turbine.wind_speed
+    std = standard_deviation(wind)
     performance = rotor_performance(
         model.thrust_table, rotor.diameter / 2, model.air_density, speed
     )
