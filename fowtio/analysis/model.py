@@ -37,7 +37,7 @@ from model.hydro.qtf import QTF
 from model.loads.sections import ExtraOutputs
 from model.mooring.system import MooringSystem
 from model.rotor.controller import RotorController
-from model.rotor.linear_controller import RotorSchedule
+from model.rotor.schedule import RotorSchedule
 from model.strip.members import Members
 from model.structure.blade import Blade
 from model.structure.dampers import Damper

@@ -47,7 +47,6 @@ from model.loads.channels import (
 from model.loads.rotating import RotatingLoads, rotating_loads
 from model.loads.sections import with_extras
 from model.rotor.closed_loop import RotorInWind
-from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 from model.rotor.response import ROTOR_SIGNALS, mounted_response, with_idle_dofs
 from model.structure.channels import CYCLIC_ROWS, OTHER_BLADES, TurbineChannels
 from model.structure.contributions import (
@@ -584,8 +583,6 @@ def _free_dofs(
     model: Model, operation: Operation, turbine: TurbineMatrices, dampers: list[ConstantMatrices]
 ) -> list[str]:
     excluded = set(ROTOR_SIGNALS)
-    if ParkedTurbine().covers(operation) and isinstance(model.controller, RotorSchedule):
-        excluded.add(ROTOR_AZIMUTH)
     if isinstance(turbine_model(model, operation), ControlledTurbine):  # a rotor table is rigid
         excluded |= set(model.structure.rotor_dofs) - set(turbine.dofs)
     return [

@@ -27,7 +27,7 @@ from model.environment.current import current_velocity
 from model.environment.sea import breaking_height, directional_spectrum, wave_spectrum
 from model.hydro.coefficients import excitation_at, excitation_error, headings_cover
 from model.loads.statistics import CONSTANT_AMPLITUDE
-from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
+from model.rotor.schedule import RotorSchedule
 
 
 @check("input", "constants", WARNING, "Check density and gravity; OpenFAST's files are in SI.")
@@ -329,7 +329,7 @@ def _operation(model: Model) -> Iterator[Finding]:
 
 @check("input", "operation", WARNING, "Add generator_azimuth to the degrees of freedom.")
 def _open_speed_loop(model: Model) -> Iterator[Finding]:
-    if not isinstance(model.controller, RotorSchedule) or ROTOR_AZIMUTH in model.dofs:
+    if not isinstance(model.controller, RotorSchedule):
         return
     names = ("torque_law", "loop_frequency", "loop_damping", "platform_feedback")
     if any(getattr(model.controller, name) != getattr(RotorSchedule, name) for name in names):

@@ -30,7 +30,6 @@ from model.dynamics.settings import Settings
 from model.loads.channels import ChannelResponse, LinearOutputs
 from model.reduce.equations import SENSED, WINDS, LinearEquations
 from model.reduce.reduction import Reduction
-from model.rotor.linear_controller import ROTOR_AZIMUTH
 from model.rotor.tangent import CONTROLS
 from model.structure.kinematics import ROOT_CHANNELS
 
@@ -194,7 +193,6 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
         **dict(zip(equations.dofs, point.mean.offset + result.response.offset, strict=True)),
         **dict(zip(equations.outputs.names, channel_means, strict=True)),
         **dict.fromkeys(("wind", "relative_wind"), point.wind_speed),
-        f"{ROTOR_AZIMUTH}_velocity": point.turbine.rotor_speed,
         **loop.controls,
     }
     forces = [*point.system.linear_forces, *point.system.user_forces]

@@ -6,12 +6,10 @@ from dataclasses import dataclass, field, replace
 
 import numpy as np
 
-from fowtio.analysis.operating_point import turbine_model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.controlled import ControlledTurbine
 from model.blocks import Block, Signals, connect
 from model.dynamics.dofs import reindex
-from model.reduce.equations import SENSED, LinearEquations, motion_signals
+from model.reduce.equations import SENSED, LinearEquations
 from model.reduce.reduction import Reduction, generator_speed
 from model.rotor.tangent import CONTROLS, SENSORS, SIGNALS, TangentRotor
 
@@ -67,7 +65,7 @@ def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) ->
     point, equations = result.point, reduction.equations
     if point.controlled is None:
         if has_control_forces(result):
-            return _in_matrices(result, equations, closed)
+            return _with_pitch_input(result, equations)
         text = "constant rotor speed and blade pitch" if operates(result) else "parked rotor"
         return Loop(equations=equations, description=text)
     if rotor := reduction.rotor:
@@ -91,50 +89,21 @@ def operates(result: LoadCaseResult) -> bool:
 
 
 def has_control_forces(result: LoadCaseResult) -> bool:
-    """Return whether the matrices of an operating turbine come with `ControlInputs`."""
+    """Return whether the matrices of an operating turbine come with a `PitchInput`."""
     return operates(result) and result.point.turbine.controls is not None
 
 
-def _in_matrices(result: LoadCaseResult, equations: LinearEquations, closed: bool) -> Loop:
-    """Return a turbine whose matrices contain its feedback; opening the loop subtracts that."""
-    turbine, model = result.point.turbine, turbine_model(result.model, result.case.operation)
-    assert turbine.controls is not None
-    geared = isinstance(model, ControlledTurbine)
-    ratio = np.array([1.0, result.model.drivetrain.gear_ratio if geared else 1.0])
-    steady = zip(CONTROLS, turbine.controls.point, ratio, strict=False)
-    forces = zip(CONTROLS, turbine.controls.force, ratio, strict=False)
-    loop = Loop(
+def _with_pitch_input(result: LoadCaseResult, equations: LinearEquations) -> Loop:
+    """Return a turbine at constant rotor speed, with the blade pitch as its only control."""
+    point = result.point
+    turbine = point.system.linear_turbine
+    pitch = turbine.matrices.controls
+    assert pitch is not None
+    forces = reindex(pitch.force, turbine.dofs, point.system.dofs)
+    direct = point.outputs.of_turbine(turbine.by_pitch[:, None])[:, 0]
+    return Loop(
         equations=equations,
         description="no controller",
-        controls={name: value / n for name, value, n in steady},
-        loads={name: _turbine_load(result, force * n) for name, force, n in forces},
+        controls={"blade_pitch": pitch.point},
+        loads={"blade_pitch": np.append(forces, direct)},
     )
-    if not turbine.controls.gain.any():
-        return loop
-    gain = reindex(turbine.controls.gain, turbine.dofs, equations.dofs) / ratio[:, None]
-    law = Block.of(np.hstack(list(gain)), {}, motion_signals(equations.dofs, 0, 1), CONTROLS)
-    sensors = {n: unit for k, (n, unit) in enumerate(law.inputs.items()) if law.d[:, k].any()}
-    if closed:
-        return replace(loop, description="closed linear speed loop", sensors=sensors)
-    q, outputs = len(equations.dofs), equations.outputs
-    position, velocity = np.transpose(list(loop.loads.values())) @ gain
-    outputs = replace(
-        outputs, position=outputs.position - position[q:], velocity=outputs.velocity - velocity[q:]
-    )
-    stiffness, damping = equations.stiffness + position[:q], equations.damping + velocity[:q]
-    return replace(
-        loop,
-        equations=replace(equations, stiffness=stiffness, damping=damping, outputs=outputs),
-        description="open loop",
-        controller=connect([law], sensors, CONTROLS),
-        sensors=sensors,
-    )
-
-
-def _turbine_load(result: LoadCaseResult, force: np.ndarray) -> np.ndarray:
-    """Return the load (q + c,) of a control force on the degrees of freedom of the turbine."""
-    point, dofs = result.point, result.point.turbine.dofs
-    turbine = point.system.linear_turbine
-    rows = turbine.control_loads(reindex(force, dofs, turbine.dofs))
-    direct = point.outputs.of_turbine(rows[:, None])[:, 0]
-    return np.append(reindex(force, dofs, point.system.dofs), direct)

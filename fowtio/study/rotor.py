@@ -7,7 +7,7 @@ from pathlib import Path
 
 from fowtio.study.form import Contents, entries, entry
 from fowtio.study.kinds import FILE, choice, number
-from model.rotor.linear_controller import TORQUE_LAWS
+from model.rotor.schedule import TORQUE_LAWS
 
 _MEGAWATT, _RPM = number("MW", above=0), number("rpm", above=0)
 _OMEGA, _GAIN = number("rad/s", above=0), number("deg/(m/s)")
@@ -25,7 +25,7 @@ class RotorEntry:
         "FinePitch", number("deg"), "blade pitch below rated; DEFAULT: of the largest power", None
     )
     torque_law: str = entry(
-        "TorqueLaw", choice(TORQUE_LAWS), "generator torque above rated", "constant_power"
+        "TorqueLaw", choice(tuple(TORQUE_LAWS)), "generator torque above rated", "constant_power"
     )
     loop_frequency: float = entry(
         "SpeedLoopFreq", _OMEGA, "natural frequency of the speed control", 0.2

@@ -27,7 +27,7 @@ from model.environment.rotor_wind import rotor_sensitivity
 from model.structure.kinematics import RIGID_ROTOR_DOFS, upright_pose
 from model.structure.matrices import structural_matrices
 from model.structure.tower import TOWER_MODES, TowerModes, tower_modes
-from model.structure.turbine import ControlInputs, TurbineMatrices, TurbineStructure
+from model.structure.turbine import PitchInput, TurbineMatrices, TurbineStructure
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -398,7 +398,7 @@ def operating_schedule(
         If a wind speed is outside the table or no pitch holds the power.
     """
     wind = np.atleast_1d(np.asarray(wind_speed, dtype=float))
-    best, fine = _best_point(rotor, fine_pitch)
+    best, fine = best_point(rotor, fine_pitch)
     speed = np.clip(best * wind / rotor.radius, minimum_speed, rated_speed)
     ratio = speed * rotor.radius / wind
     for value in (ratio.min(), ratio.max()):
@@ -603,7 +603,7 @@ def _at_operating_point(
     by_pitch = rotor.thrust_pitch * frame.thrust_row + rotor.torque_pitch * frame.torque_row
     return replace(
         still,
-        controls=ControlInputs.of_pitch(rotor.pitch, by_pitch) if collective else None,
+        controls=PitchInput(rotor.pitch, by_pitch) if collective else None,
         damping=still.damping + damping,
         stiffness=still.stiffness
         + follower_stiffness(tower_modes(structure.tower, modes), frame, rotor)
@@ -617,7 +617,7 @@ def _at_operating_point(
     )
 
 
-def _best_point(rotor: RotorPerformance, fine_pitch: float | None) -> tuple[float, float]:
+def best_point(rotor: RotorPerformance, fine_pitch: float | None) -> tuple[float, float]:
     """Return tip speed ratio and pitch [rad] of the largest power coefficient.
 
     With a fine pitch it is the largest at that pitch.

@@ -45,7 +45,7 @@ from model.structure.kinematics import (
     Kinematics,
 )
 from model.structure.loads import LinearLoads, MeanState, blade_weight, structural_loads
-from model.structure.turbine import ControlInputs, TurbineMatrices, TurbineStructure
+from model.structure.turbine import PitchInput, TurbineMatrices, TurbineStructure
 
 AZIMUTHS = 12  # of a revolution; twice as many change no statistic of the scorecard by 0.4 %
 _HARMONICS = 6  # multiples of the blade-passing frequency among the periodic loads
@@ -335,10 +335,6 @@ class AeroelasticTurbine(LinearTurbine):
         """The rows (q, 4) of the degrees of freedom in `wind_loads`."""
         return self.wind_loads[: len(self.dofs)]
 
-    def control_loads(self, force: NDArray) -> NDArray:
-        """Return the rows (q + c,) of the blade pitch, which is the only control input."""
-        return self.by_pitch
-
     @property
     def by_pitch(self) -> NDArray:
         """Rows (q + c,) per radian of a blade pitch that is no degree of freedom, without lags."""
@@ -366,7 +362,7 @@ class AeroelasticTurbine(LinearTurbine):
             source += ", blades and tower in the air"
         controls = None
         if self.operating and self.signals is None:
-            controls = ControlInputs.of_pitch(self.state.coordinates[PITCH], self.by_pitch[:q])
+            controls = PitchInput(self.state.coordinates[PITCH], self.by_pitch[:q])
         return TurbineMatrices(
             dofs=self.dofs,
             mass=loads.mass[:q],

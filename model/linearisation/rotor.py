@@ -72,7 +72,7 @@ class FreeRotor:
         along /= along @ along
         drag_slope = 2 * rigid.tower_drag / rigid.wind_speed
         by_wind = along @ rigid.wind_force - drag_slope * hub.axis[0]
-        return float(by_wind), float(along @ rigid.controls.force[0])
+        return float(by_wind), float(along @ rigid.controls.force)
 
     def derivatives(self, torque_ratio: float) -> RotorDerivatives:
         """Return thrust, torque and their derivatives, given `Drivetrain.torque_ratio`.
@@ -89,7 +89,7 @@ class FreeRotor:
         return RotorDerivatives(
             wind_speed=wind,
             rotor_speed=speed,
-            pitch=float(rigid.controls.point[0]),
+            pitch=float(rigid.controls.point),
             thrust=self.thrust,
             torque=torque,
             thrust_wind=thrust_wind,
@@ -97,7 +97,7 @@ class FreeRotor:
             thrust_pitch=thrust_pitch,
             torque_wind=torque_wind,
             torque_speed=(2 * torque - wind * torque_wind) / speed,
-            torque_pitch=float(shaft @ rigid.controls.force[0]),
+            torque_pitch=float(shaft @ rigid.controls.force),
             source=self.turbine.source,
         )
 
@@ -165,7 +165,7 @@ class FreeRotor:
         )
         others = tuple(dof for dof in turbine.dofs if dof != GENERATOR)
         assert turbine.controls is not None
-        controls = np.stack([turbine.controls.force[0], self.by_torque]) @ left.T
+        controls = np.stack([turbine.controls.force, self.by_torque]) @ left.T
         return free.with_dofs(others), np.delete(controls, k, axis=1)
 
 

@@ -9,7 +9,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS, freeze
-from model.structure.turbine import ControlInputs, TurbineMatrices
+from model.structure.turbine import PitchInput, TurbineMatrices
 
 _SAME_SPEED = 1e-9
 _TABULATED = ("mass", "damping", "stiffness", "force", "point", "wind_force", "rotor_speed")
@@ -145,6 +145,6 @@ def interpolated_turbine(turbines: Sequence[TurbineMatrices], wind_speed: float)
     values["controls"] = None
     if low.controls and high.controls:
         pairs = zip(vars(low.controls).values(), vars(high.controls).values(), strict=True)
-        values["controls"] = ControlInputs(*((1 - weight) * a + weight * b for a, b in pairs))
+        values["controls"] = PitchInput(*((1 - weight) * a + weight * b for a, b in pairs))
     source = f"{sources}, between {low.wind_speed:g} and {high.wind_speed:g} m/s"
     return replace(low, **values, wind_speed=wind_speed, source=source)

@@ -187,14 +187,14 @@ class TorqueControl:
     rated_speed: float
     minimum_speed: float
     rated_torque: float
-    lowest: float
+    lowest: float = 0.0
     highest: float
     transition: float
-    rate: float
-    proportional: float
-    integral: float
+    rate: float = np.inf
+    proportional: float = 0.0
+    integral: float = 0.0
     optimal_gain: float
-    tip_speed_ratio: float
+    tip_speed_ratio: float = 0.0
     reference_filter: Filter = PASS
     switch_pitch: float
     constant_power: bool

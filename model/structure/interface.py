@@ -11,9 +11,7 @@ from typing import Self
 import numpy as np
 from numpy.typing import NDArray
 
-from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
-from model.dynamics.dofs import reindex
 from model.dynamics.excitation import Excitation, input_spectra
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
@@ -134,10 +132,12 @@ class LinearTurbine(ABC):
         """Return the rows (n, q + c, 4) that `wind_loads` lacks, at omega [rad/s]."""
         return np.zeros((len(omega), *self.wind_loads.shape), complex)
 
-    def control_loads(self, force: NDArray) -> NDArray:
-        """Return the rows (q + c,) of the control input that has a `ControlInputs.force` (q,)."""
-        on_platform = reindex(force, self.dofs, PLATFORM_DOFS)
-        return np.append(force, self.channels.transfer @ on_platform)
+    @property
+    def by_pitch(self) -> NDArray:
+        """Rows (q + c,) per radian of blade pitch, if the matrices have that among `controls`."""
+        assert self.matrices.controls is not None
+        force = self.matrices.controls.force
+        return np.append(force, self.channels.transfer @ force[:6])
 
     def excitation(
         self,

@@ -199,31 +199,15 @@ class TurbineStructure:
 
 
 @dataclass(frozen=True, eq=False)
-class ControlInputs:
-    """Collective blade pitch [rad] and, if k = 2, generator torque on the low-speed shaft [N m].
+class PitchInput:
+    """The collective blade pitch as an input: its steady value [rad] and its force (q,) per rad."""
 
-    Attributes
-    ----------
-    point : (k,) array
-        Their steady values.
-    force : (k, q) array
-        Per unit of each.
-    gain : (2, k, q) array
-        Their feedback per displacement and per velocity, which the turbine's matrices contain.
-    """
-
-    point: NDArray
+    point: float
     force: NDArray
-    gain: NDArray
 
-    @classmethod
-    def of_pitch(cls, pitch: float, force: NDArray) -> ControlInputs:
-        """Return the blade pitch alone, without feedback."""
-        return cls(np.array([pitch]), force[None], np.zeros((2, 1, len(force))))
-
-    def transformed(self, motion: NDArray) -> ControlInputs:
-        """Return the inputs over r other degrees of freedom, which cause the motions (q, r)."""
-        return ControlInputs(self.point, self.force @ motion, self.gain @ motion)
+    def transformed(self, motion: NDArray) -> PitchInput:
+        """Return the input over r other degrees of freedom, which cause the motions (q, r)."""
+        return PitchInput(self.point, self.force @ motion)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -254,8 +238,8 @@ class TurbineMatrices:
         The turbine's frame within that of the matrices; see `mounted`. Tower modes rotate with it.
     tower_drag : float
         Mean drag of the tower in operation, a part of `force` [N].
-    controls : ControlInputs or None
-        None if they are unknown, or are degrees of freedom.
+    controls : PitchInput or None
+        None if its effect is unknown, or the blade pitch is a degree of freedom.
     """
 
     dofs: tuple[str, ...]
@@ -272,7 +256,7 @@ class TurbineMatrices:
     sampling: RotorSensitivity | ParkedSensitivity | None = None
     frame: Frame = field(default_factory=Frame)
     tower_drag: float = 0.0
-    controls: ControlInputs | None = None
+    controls: PitchInput | None = None
 
     __repr__ = brief_repr
 

@@ -37,7 +37,7 @@ class SystemMatrices:
         "and forces added in Python",
         "added_mass": "added mass of potential flow and members at infinite frequency",
         "damping": "structural, gyroscopic, additional linear and aerodynamic damping, at constant "
-        "rotor speed and blade pitch unless generator_azimuth is a degree of freedom; without "
+        "rotor speed and blade pitch; without "
         "radiation, drag, mooring lines, the deck's controller and forces added in Python",
         "stiffness": "hydrostatic, gravitational, structural, aerodynamic, additional and static "
         "mooring stiffness at the mean offset in still water",

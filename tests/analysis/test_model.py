@@ -19,7 +19,7 @@ from fowtio.formats.openfast.edit import set_values
 from model.aero import aerodynamics
 from model.hydro import coefficients
 from model.rotor import closed_loop
-from model.rotor.linear_controller import RotorSchedule
+from model.rotor.schedule import RotorSchedule
 from model.structure.tower import Tower
 from model.structure.turbine import RigidBody, Rotor
 
@@ -165,7 +165,8 @@ def test_gains_of_an_open_speed_loop_are_reported(models):
     held = replace(models[CONTROLLED], controller=schedule, source=None)
     (alert,) = model_alerts(held, [], [], SETTINGS)
     assert "no effect" in alert.message
-    assert not model_alerts(replace(held, dofs=(*held.dofs, "generator_azimuth")), [], [], SETTINGS)
+    closed = replace(held, controller=held.turbines[-1].tuned(held, schedule))
+    assert not model_alerts(closed, [], [], SETTINGS)
 
 
 def test_a_pickled_model_needs_neither_files_nor_source(models, folder):

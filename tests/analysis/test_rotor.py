@@ -7,6 +7,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+import fowtio
 from fowtio.analysis.build import build
 from fowtio.deck.deck import read_deck
 from fowtio.errors import CaseError, ModelError
@@ -17,7 +18,6 @@ from fowtio.study.rotor import rotor_entry
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings
 from model.environment.rotor_wind import rotor_sensitivity
-from model.rotor.linear_controller import ROTOR_AZIMUTH
 from model.structure.matrices import gradient_forces
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
@@ -137,19 +137,19 @@ def test_gradients_are_those_of_the_general_rule(study, deck):
         assert np.isclose(turbine.gradient_force[row, dof], rule[row, dof], rtol=0.02)
 
 
-def test_free_rotor(study, deck):
-    entry = rotor_entry(study())
-    free, notes = rotor_turbine(entry, deck, (*DOFS, ROTOR_AZIMUTH), 16.0)
-    held, _ = rotor_turbine(entry, deck, DOFS, 16.0)
-    assert free.dofs == (*DOFS, ROTOR_AZIMUTH)
-    m, b, c = free.mass[-1, -1], free.damping[-1, -1], free.stiffness[-1, -1]
+def test_a_free_generator_closes_the_loop(study, deck):
+    entry = rotor_entry(study("0.5 FloatGain - x\n"))
+    model = build(replace(load(deck.path), rotor=entry, dofs=(*DOFS, "generator_azimuth")))
+    assert model.closed_loop
+    assert model.dofs == DOFS
     # Jonkman 2007: drivetrain inertia on the slow shaft
-    assert np.isclose(m, 43_784_725, rtol=4e-3)
-    assert np.isclose(np.sqrt(c / m), 0.2, rtol=1e-6)
-    assert np.isclose(b / (2 * np.sqrt(c * m)), 0.7, rtol=1e-6)
-    assert np.array_equal(free.mass[:7, :7], held.mass)
-    assert "pitch control" in notes[0]
-    assert "optimal torque" in rotor_turbine(entry, deck, (*DOFS, ROTOR_AZIMUTH), 8.0)[1][0]
+    assert np.isclose(model.turbines[0].rotor(model).inertia, 43_784_725, rtol=4e-3)
+    sea = fowtio.SeaState(significant_height=2.0, peak_period=8.0)
+    case = fowtio.LoadCase(name="above", wind_speed=16.0, turbulence="B", sea=sea)
+    (result,) = fowtio.analyse(model, [case], Settings(frequency_count=80, realisations=16))
+    statistics = result.statistics.select(["RotSpeed", "GenPwr"])
+    assert statistics.mean == pytest.approx([entry.rated_speed, entry.rated_power], rel=0.03)
+    assert statistics.std[0] > 0.02 * entry.rated_speed
 
 
 def test_problems_name_their_place(study, deck, tmp_path):

@@ -14,7 +14,7 @@ from fowtio.linear.alerts import check_alerts, stability_alerts
 from fowtio.resources import case_folder
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import rotor_derivatives
-from model.rotor.linear_controller import RotorSchedule
+from model.rotor.schedule import RotorSchedule
 from model.rotor.simulation import simulate, steady_state
 from model.rotor.tangent import tangent_rotor
 
@@ -191,13 +191,12 @@ def test_the_elastic_turbine(idling):
 
 
 @pytest.mark.extended
-def test_the_linear_speed_loop_opens(controlled):
+def test_the_loop_of_a_schedule_opens(controlled):
     schedule = RotorSchedule(rated_power=5.3e6, rated_speed=1.267, loop_frequency=0.15)
     model = replace(
         controlled,
-        controller=schedule,
+        controller=controlled.turbines[-1].tuned(controlled, schedule),
         turbines=(replace(controlled.turbines[-1], inflow=None),),
-        dofs=(*controlled.dofs, "generator_azimuth"),
     )
     plant, closed = (
         fowtio.state_space(model, STEADY, loop=k, headings=[]) for k in ("open", "closed")

@@ -10,7 +10,6 @@ import numpy as np
 
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.aeroelastic import WIND_FREQUENCIES, Position, aeroelastic_turbine
-from fowtio.analysis.turbine.scheduled import scheduled_point, scheduled_turbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind, wind_grid
@@ -46,8 +45,8 @@ from model.rotor.closed_loop import (
     sample_at_rest,
 )
 from model.rotor.controller import RotorController
-from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse, turbine_with_signals, with_idle_dofs
+from model.rotor.schedule import RotorSchedule
 from model.rotor.simulation import ControlledRotor
 from model.rotor.tangent import MeanController
 
@@ -104,7 +103,7 @@ class ControlledTurbine:
 
     def uses_blades(self, model: Model) -> bool:
         """Return whether the turbine is aeroelastic; otherwise it is that of a rotor table."""
-        by_table = (self.table is not None and self.loads == "table") or ROTOR_AZIMUTH in model.dofs
+        by_table = self.table is not None and self.loads == "table"
         scheduled = isinstance(model.controller, RotorSchedule)
         return model.aerodynamics is not None and not (scheduled and by_table)
 
@@ -118,18 +117,18 @@ class ControlledTurbine:
                 return loop.without_blade_elements()
             return loop.first_estimate()
         performance = self._performance(model, speed)
-        if not self.uses_blades(model):
-            point = scheduled_turbine(model, schedule, performance, speed)
-            if model.aerodynamics is None or (tower := model.aerodynamics.tower) is None:
-                return point
-            matrices = with_tower_drag(point.matrices, model.structure, tower, model.air_density)
-            return replace(point, matrices=matrices)
         try:
-            rotor, _ = scheduled_point(schedule, performance, speed)
+            rotor = schedule.point(performance, speed)
         except ValueError as error:
             raise OperatingPointError(performance.source, speed, error) from None
-        held = {"rotor_speed": rotor.rotor_speed, "blade_pitch": rotor.pitch}
-        return self._at_fixed_speed(model, operation, settings, held, {})
+        if self.uses_blades(model):
+            held = {"rotor_speed": rotor.rotor_speed, "blade_pitch": rotor.pitch}
+            return self._at_fixed_speed(model, operation, settings, held, {})
+        matrices = operating_turbine(model.structure, model.tower_modes, rotor)
+        if model.aerodynamics is not None and (tower := model.aerodynamics.tower) is not None:
+            matrices = with_tower_drag(matrices, model.structure, tower, model.air_density)
+        note = _held(Path(performance.source).name, speed, rotor.rotor_speed, rotor.pitch)
+        return TurbinePoint(matrices=matrices, notes=(note,))
 
     def _at_fixed_speed(
         self, model: Model, operation: Operation, settings: Settings, held: Position, at: Position
@@ -137,11 +136,7 @@ class ControlledTurbine:
         turbine = aeroelastic_turbine(
             model, operation, settings, {**at, **held}, inflow=self.inflow
         )
-        note = (
-            f"turbine at {operation.wind_speed:g} m/s from blades and aerofoils of AeroDyn at "
-            f"{held['rotor_speed'] * 30 / np.pi:.2f} rpm, pitch "
-            f"{np.degrees(held['blade_pitch']):.2f} deg, speed and pitch held"
-        )
+        note = _held("blades and aerofoils of AeroDyn", operation.wind_speed, **held)
         displaced = partial(self._at_fixed_speed, model, operation, settings, held)
         return TurbinePoint(
             matrices=turbine.matrices, notes=(note,), mounted=turbine, displaced=displaced
@@ -163,6 +158,15 @@ class ControlledTurbine:
         )
         return kept("rotor", content_key(rotor), lambda: rotor, 4)  # with its tables
 
+    def tuned(self, model: Model, schedule: RotorSchedule) -> RotorController:
+        """Return the controller that follows a schedule with this rotor."""
+        performance = self._performance(model)
+        inertia = spinning_inertia(model.structure) + model.drivetrain.inertia
+        try:
+            return schedule.controller(performance, inertia, model.drivetrain.efficiency)
+        except ValueError as error:
+            raise ModelError(f"{performance.source}: {error}") from None
+
     def _from_table(self, model: Model, speed: float | None = None) -> RotorPerformance | None:
         if self.table is None:
             return None
@@ -175,6 +179,14 @@ class ControlledTurbine:
         if performance is None:
             raise ModelError("the operating rotor needs AeroDyn's blade data or a rotor table")
         return performance_through(performance, self.linearised) if self.linearised else performance
+
+
+def _held(source: str, wind_speed: float, rotor_speed: float, blade_pitch: float) -> str:
+    """Return the note on a turbine in open loop."""
+    return (
+        f"turbine at {wind_speed:g} m/s from {source} at {rotor_speed * 30 / np.pi:.2f} rpm, "
+        f"pitch {np.degrees(blade_pitch):.2f} deg, speed and pitch held"
+    )
 
 
 def _rigid_performance(model: Model) -> RotorPerformance:

@@ -33,7 +33,7 @@ from model.linearisation.separation import Separation
 from model.linearisation.turbine import GENERATOR, fixed_frame, second_order
 from model.structure.frame import Frame, displaced_point
 from model.structure.tower import TOWER_MODES
-from model.structure.turbine import ControlInputs, TurbineMatrices, mounted
+from model.structure.turbine import PitchInput, TurbineMatrices, mounted
 
 # Differences between mass matrices, relative to that of the turbine
 SAME_MASS = 0.02  # four digits of a whole floater leave 0.015
@@ -342,7 +342,7 @@ class LinearisedTurbine:
         controls = None
         if files.input_point(PITCH) is not None:
             by_pitch = forces[:, PITCH] + self._inertia_by_pitch() * files.free
-            controls = ControlInputs.of_pitch(self.files.blade_pitch(np.nan), by_pitch)
+            controls = PitchInput(self.files.blade_pitch(np.nan), by_pitch)
         return TurbineMatrices(
             dofs=files.dofs,
             mass=separated.mass,

@@ -34,8 +34,9 @@ from fowtio.study.case import ALL_DOFS, Study
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import spinning_inertia
 from model.linearisation.rotor import FreeRotor
+from model.linearisation.turbine import GENERATOR
 from model.rotor.controller import RotorController
-from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
+from model.rotor.schedule import RotorSchedule
 from model.structure.kinematics import ROTOR_DOFS
 from model.structure.turbine import Drivetrain
 
@@ -90,6 +91,9 @@ def with_turbine(
         controlled = replace(controlled, remainder=TabulatedTurbine.of(model, remainders))
     else:
         notes += [note for point in in_loop for note in point.notes if isinstance(note, Alert)]
+    if study.rotor and isinstance(controller, RotorSchedule) and GENERATOR in model.dofs:
+        controller = controlled.tuned(model, controller)
+        model = replace(model, dofs=tuple(dof for dof in model.dofs if dof != GENERATOR))
     if study.parts.controller and table:
         notes.append(f"the rotor performance table of the controller is {table}")
     notes += _inertia_alerts(model, rotors)
@@ -206,7 +210,7 @@ def _controller(
     """Return the controller of a study and the path of its rotor table.
 
     Matrices of the turbine in wind replace the deck's controller. A RotorTable does not replace
-    OpenFAST's simple variable-speed control, unless the study asks for the linear speed loop.
+    OpenFAST's simple variable-speed control, unless the study frees the generator.
     """
     if path := study.parts.controller:
         discon = read_discon(path)
@@ -234,7 +238,7 @@ def _controller(
             return fixed, table
         assert servodyn is not None
         return deck_controller(servodyn, condition, ratio), table
-    if servodyn and deck.has_torque_curve and ROTOR_AZIMUTH not in (study.dofs or ()):
+    if servodyn and deck.has_torque_curve and GENERATOR not in (study.dofs or ()):
         return deck_controller(servodyn, condition, ratio), study.rotor.path
     values = {item.name: getattr(study.rotor, item.name) for item in fields(RotorSchedule)}
     return RotorSchedule(**values), study.rotor.path
