@@ -141,7 +141,7 @@ class RotorSchedule:
         """Return gains at each blade pitch of the table at which the rated power can be held."""
         torque = self.rated_power / self.rated_speed
         slope = TORQUE_LAWS[self.torque_law] * torque / self.rated_speed
-        ratios = np.linspace(*rotor.tip_speed_ratio[[-1, 0]], 400)
+        ratios = np.linspace(rotor.tip_speed_ratio[-1], rotor.tip_speed_ratio[0], 400)
         winds = self.rated_speed * rotor.radius / ratios
         schedule = []
         for pitch in rotor.pitch[rotor.pitch >= fine + _FIRST_GAINS]:
