@@ -27,7 +27,7 @@ from model.environment.current import current_velocity
 from model.environment.sea import breaking_height, directional_spectrum, wave_spectrum
 from model.hydro.coefficients import excitation_at, excitation_error, headings_cover
 from model.loads.statistics import CONSTANT_AMPLITUDE
-from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
+from model.rotor.schedule import RotorSchedule
 
 
 @check("input", "constants", WARNING, "Check density and gravity; OpenFAST's files are in SI.")
@@ -112,7 +112,7 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
 def _large_yaw_error(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """At 25°, σ of the power is 5 % above that of OpenFAST (docs/validation/differential.md)."""
     error = np.degrees(point.operation.yaw_error)
-    if point.controlled is not None and point.system.aeroelastic is not None and abs(error) > 20.01:
+    if point.controlled and point.system.linear_turbine.loads_blades and abs(error) > 20.01:
         yield (
             f"The yaw error is {error:g}° (YawError, or PropagationDir and NacYaw or YawNeut of a "
             "deck). The controller is simulated with an aligned rotor in a wind that gives the "
@@ -329,7 +329,7 @@ def _operation(model: Model) -> Iterator[Finding]:
 
 @check("input", "operation", WARNING, "Add generator_azimuth to the degrees of freedom.")
 def _open_speed_loop(model: Model) -> Iterator[Finding]:
-    if not isinstance(model.controller, RotorSchedule) or ROTOR_AZIMUTH in model.dofs:
+    if not isinstance(model.controller, RotorSchedule):
         return
     names = ("torque_law", "loop_frequency", "loop_damping", "platform_feedback")
     if any(getattr(model.controller, name) != getattr(RotorSchedule, name) for name in names):

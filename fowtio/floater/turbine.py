@@ -26,7 +26,8 @@ from model.design.floater import Floater, TurbineMass, float_hull
 from model.design.hull import Hull
 from model.design.lines import LineType, spread_mooring
 from model.linearisation.table import TurbineTable, turbine_at
-from model.structure.turbine import TurbineMatrices, TurbineStructure, rotor_nacelle
+from model.structure.matrices import rotor_nacelle
+from model.structure.turbine import TurbineMatrices, TurbineStructure
 
 _AIR_DENSITY = 1.225  # kg/m³
 MATRICES = "turbine.json"

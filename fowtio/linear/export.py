@@ -26,13 +26,12 @@ from fowtio.results.study_model import build
 from fowtio.results.study_results import StudyResults
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
-from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.dynamics.settings import Settings
 from model.loads.channels import ChannelResponse, LinearOutputs
 from model.reduce.equations import SENSED, WINDS, LinearEquations
 from model.reduce.reduction import Reduction
-from model.rotor.linear_controller import ROTOR_AZIMUTH
 from model.rotor.tangent import CONTROLS
+from model.structure.kinematics import ROOT_CHANNELS
 
 
 @entry_point
@@ -194,7 +193,6 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
         **dict(zip(equations.dofs, point.mean.offset + result.response.offset, strict=True)),
         **dict(zip(equations.outputs.names, channel_means, strict=True)),
         **dict.fromkeys(("wind", "relative_wind"), point.wind_speed),
-        f"{ROTOR_AZIMUTH}_velocity": point.turbine.rotor_speed,
         **loop.controls,
     }
     forces = [*point.system.linear_forces, *point.system.user_forces]
@@ -226,8 +224,7 @@ def _reference(
         solved = np.moveaxis(channels.transfer, -1, 0)
         reference[..., :m] = solved[..., columns[:m]]
         first = int(result.rotor is not None)  # see RotorResponse.to_wind, which is not linear
-        turbine = result.point.system.aeroelastic
-        if turbine is not None and turbine.turbulence is not None:
+        if result.point.system.linear_turbine.turbulence is not None:
             winds = 0  # the inputs of `analyse` include the turbulence that is correlated with them
         for k in range(first, min(winds, solved.shape[2] - channels.headings)):
             reference[..., m + k] = solved[..., channels.headings + k]

@@ -9,16 +9,33 @@ the loads of the blade elements, so that nothing is counted twice.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from typing import Self
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model import fourier
 from model.aeroelastic.aerodynamics import AerodynamicLoads, Airflow
-from model.aeroelastic.channels import TurbineChannels, turbine_channels
-from model.aeroelastic.kinematics import (
+from model.aeroelastic.lag import Lag
+from model.aeroelastic.stability import blade_damping
+from model.aeroelastic.turbulence import TurbulentLoads
+from model.conventions import PLATFORM_DOFS
+from model.describe import brief_repr
+from model.dynamics.dofs import reindex
+from model.dynamics.excitation import WIND_INPUTS, Excitation, input_spectra
+from model.dynamics.motion import real_product
+from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, loaded_radii
+from model.environment.sea import SeaState
+from model.environment.wind import WindState
+from model.environment.wind_grid import WindGrid
+from model.frequencies import cached_by_grid
+from model.rotor.response import ROTOR_SIGNALS, NacelleMotion
+from model.structure.channels import TurbineChannels, turbine_channels
+from model.structure.interface import LinearTurbine
+from model.structure.kinematics import (
     COORDINATES,
     DRIVETRAIN,
     GENERATOR,
@@ -27,20 +44,8 @@ from model.aeroelastic.kinematics import (
     TORQUE_ROW,
     Kinematics,
 )
-from model.aeroelastic.lag import Lag
-from model.aeroelastic.structure import LinearLoads, MeanState, blade_weight, structural_loads
-from model.aeroelastic.turbulence import TurbulentLoads
-from model.conventions import PLATFORM_DOFS
-from model.describe import brief_repr
-from model.dynamics.dofs import reindex
-from model.dynamics.excitation import WIND_INPUTS
-from model.dynamics.motion import real_product
-from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, loaded_radii
-from model.environment.wind import WindState
-from model.environment.wind_grid import WindGrid
-from model.frequencies import cached_by_grid
-from model.rotor.response import ROTOR_SIGNALS, NacelleMotion
-from model.structure.turbine import ControlInputs, TurbineMatrices
+from model.structure.loads import LinearLoads, MeanState, blade_weight, structural_loads
+from model.structure.turbine import PitchInput, TurbineMatrices, TurbineStructure
 
 AZIMUTHS = 12  # of a revolution; twice as many change no statistic of the scorecard by 0.4 %
 _HARMONICS = 6  # multiples of the blade-passing frequency among the periodic loads
@@ -54,8 +59,8 @@ def rotor_azimuths(blades: int, azimuth: float | None) -> NDArray:
 
 
 @dataclass(frozen=True, eq=False)
-class AeroelasticTurbine:
-    """The turbine, linearised about a mean state.
+class AeroelasticTurbine(LinearTurbine):
+    """The turbine with blade elements, linearised about a mean state.
 
     Attributes
     ----------
@@ -79,6 +84,7 @@ class AeroelasticTurbine:
     grid: WindGrid | None = None
     speed_std: float = 0.0
 
+    condensed = False
     __repr__ = brief_repr
 
     @property
@@ -91,12 +97,75 @@ class AeroelasticTurbine:
         """Whether the rotor rests at a known azimuth."""
         return self.kinematics.locked
 
+    @property
+    def rotates(self) -> bool:
+        """Whether the rotor is averaged over the azimuth."""
+        return not self.locked
+
+    @property
+    def structure(self) -> TurbineStructure:
+        """That of the mean state."""
+        return self.kinematics.structure
+
+    @property
+    def heel(self) -> NDArray:
+        """Roll, pitch and yaw (3,) of the platform in the mean state [rad]."""
+        return self.state.coordinates[3:6]
+
+    @property
+    def loads_blades(self) -> bool:
+        """Whether the turbine stands in wind."""
+        return self.air is not None
+
+    @property
+    def operating(self) -> bool:
+        """Whether the rotor produces power."""
+        return self.air is not None and self.air.operating
+
+    @property
+    def stalls(self) -> bool:
+        """Whether the rotor is parked or idles in wind."""
+        return self.loads_blades and not self.operating
+
+    @property
+    def lull_induction(self) -> float:
+        """See `AerodynamicLoads.lull_induction`; zero unless the rotor operates."""
+        return self.aerodynamic.lull_induction if self.operating else 0.0
+
+    @property
+    def least_damped_blade(self) -> tuple[float, float] | None:
+        """Azimuth [rad] and damping ratio at the minimum of `blade_damping`."""
+        if self.locked or not self.stalls:
+            return None
+        ratios = blade_damping(self.aerodynamic)
+        k = ratios.round(6).argmin()  # rounding errors must not decide between equal azimuths
+        return self.kinematics.azimuth[k], ratios[k]
+
+    @property
+    def may_stop(self) -> bool:
+        """Whether the periodic torque of an idling rotor exceeds that which its speed balances."""
+        if not self.idling:
+            return False
+        k = self.dofs.index(_SPEED)
+        variation = np.abs(self.periodic[1][:, k]).sum() / self.loads.stiffness[k, k]
+        return abs(variation) > abs(self.state.rotor_speed)
+
     @cached_property
     def dofs(self) -> tuple[str, ...]:
         """The q degrees of freedom; they include all six platform motions."""
         elastic = (dof for dof in COORDINATES[6:GENERATOR] if dof in self.kinematics.dofs)
-        signals = (_SPEED,) * self.idling if self.signals is None else ROTOR_SIGNALS
-        return (*PLATFORM_DOFS, *elastic, *signals)
+        dofs = (*PLATFORM_DOFS, *elastic)
+        if self.signals is not None:
+            return (*dofs, *ROTOR_SIGNALS)
+        return (*dofs, _SPEED) if self.idling else dofs
+
+    @cached_property
+    def _is_signal(self) -> NDArray:
+        return np.isin(self.dofs, ROTOR_SIGNALS)
+
+    def _mean(self, signal: str) -> float:
+        assert self.signals is not None
+        return self.signals[ROTOR_SIGNALS.index(signal)]
 
     @cached_property
     def aerodynamic(self) -> AerodynamicLoads:
@@ -105,7 +174,7 @@ class AeroelasticTurbine:
         return AerodynamicLoads(self.state, self.air)
 
     @cached_property
-    def _structure(self) -> LinearLoads:
+    def _structural(self) -> LinearLoads:
         return structural_loads(self.state)
 
     @cached_property
@@ -129,10 +198,12 @@ class AeroelasticTurbine:
         """
         moving = tuple(dof if dof not in ROTOR_SIGNALS else "" for dof in self.dofs)
         rates = reindex(np.eye(len(COORDINATES)), COORDINATES, moving)
-        position, velocity = rates.copy(), 0 * rates
+        position = rates.copy()
+        velocity = 0 * rates
         position[PITCH], velocity[GENERATOR] = self._unit(_PITCH), self._unit(_SPEED)
         if self.signals is not None:
-            mass, damping = self._structure.mass[GENERATOR], self._structure.damping[GENERATOR]
+            mass = self._structural.mass[GENERATOR]
+            damping = self._structural.damping[GENERATOR]
             velocity[GENERATOR] -= damping @ rates / mass[GENERATOR]
             rates[GENERATOR] = -mass @ rates / mass[GENERATOR]
         return np.stack([position, velocity, rates])
@@ -140,14 +211,16 @@ class AeroelasticTurbine:
     @cached_property
     def _open_loop(self) -> LinearLoads:
         """All rows of the kinematics per degree of freedom, with linear aerodynamics."""
-        total, (position, velocity, rates) = self._structure, self._columns
+        total = self._structural
+        position, velocity, rates = self._columns
         if self.air is not None:
             total = total + self.aerodynamic.rotor + self.aerodynamic.tower
-        stiffness, force = total.stiffness @ position + total.damping @ velocity, total.force.copy()
+        stiffness = total.stiffness @ position + total.damping @ velocity
+        force = total.force.copy()
         if self.signals is not None:
-            ratio = self.kinematics.structure.drivetrain.torque_ratio
+            ratio = self.structure.drivetrain.torque_ratio
             stiffness[GENERATOR] += ratio * self._unit(_TORQUE)
-            force[GENERATOR] -= ratio * self.signals[ROTOR_SIGNALS.index(_TORQUE)]
+            force[GENERATOR] -= ratio * self._mean(_TORQUE)
         damping = total.damping @ rates + total.mass @ velocity
         return LinearLoads(
             force=force, mass=total.mass @ rates, damping=damping, stiffness=stiffness
@@ -161,7 +234,8 @@ class AeroelasticTurbine:
     @cached_property
     def _relative_wind(self) -> NDArray:
         """The rotor-effective wind speed (2, q) per unit displacement and velocity."""
-        loads, moving = self._open_loop, ~np.isin(self.dofs, ROTOR_SIGNALS)
+        loads = self._open_loop
+        moving = ~self._is_signal
         return -np.stack([loads.stiffness, loads.damping])[:, GENERATOR] * moving / self._by_wind[1]
 
     @cached_property
@@ -177,9 +251,12 @@ class AeroelasticTurbine:
     @cached_property
     def _rows(self) -> NDArray:
         """The equations of the degrees of freedom, then the channels (q + c, p), per row."""
-        names, unit = self.kinematics.rows, np.eye(len(self.kinematics.rows))
-        own = (COORDINATES[GENERATOR] if d == _SPEED and self.idling else d for d in self.dofs)
-        rows = np.vstack([reindex(unit, names, tuple(own), 0), self.channels.selection])
+        # The speed of an idling rotor follows from the balance of torque on the generator.
+        renamed = {_SPEED: COORDINATES[GENERATOR]} if self.idling else {}
+        equations = tuple(renamed.get(dof, dof) for dof in self.dofs)
+        names = self.kinematics.rows
+        selection = reindex(np.eye(len(names)), names, equations, 0)
+        rows = np.vstack([selection, self.channels.selection])
         if self.signals is not None:  # the simulation balances the torque
             rows[:, GENERATOR] -= rows @ self._shapes[:, 1]
         return rows
@@ -191,37 +268,49 @@ class AeroelasticTurbine:
         return self._rows @ loads
 
     @cached_property
+    def _with_simulated_thrust(self) -> LinearLoads:
+        """The `_open_loop` plus the difference between the simulated and the linear thrust."""
+        loads = self._open_loop
+        thrust = self._hub[0]
+        controls = self._unit(_SPEED) + self._unit(_PITCH)
+        by_position, by_velocity = -self._by_wind[0] * self._relative_wind
+        by_position = by_position + loads.stiffness[thrust] * controls + self._unit(_THRUST)
+        excess = loads.force[thrust] - self._mean(_THRUST)
+        shape = self._shapes[:, 0]
+        return replace(
+            loads,
+            force=loads.force - shape * excess,
+            damping=loads.damping - np.outer(shape, by_velocity),
+            stiffness=loads.stiffness - np.outer(shape, by_position),
+        )
+
+    @cached_property
     def loads(self) -> LinearLoads:
         """The equations of the degrees of freedom, then the `channels` (q + c, q)."""
-        loads, (_, velocity, rates), q = self._open_loop, self._columns, len(self.dofs)
-        if self.signals is not None:
-            thrust, controls = self._hub[0], self._unit(_SPEED) + self._unit(_PITCH)
-            by_position, by_velocity = -self._by_wind[0] * self._relative_wind
-            by_position = by_position + loads.stiffness[thrust] * controls + self._unit(_THRUST)
-            mean = loads.force[thrust] - self.signals[ROTOR_SIGNALS.index(_THRUST)]
-            shape = self._shapes[:, 0]
-            loads = replace(
-                loads,
-                force=loads.force - shape * mean,
-                damping=loads.damping - np.outer(shape, by_velocity),
-                stiffness=loads.stiffness - np.outer(shape, by_position),
+        q = len(self.dofs)
+        total = self._open_loop if self.signals is None else self._with_simulated_thrust
+        loads = total.combined(self._rows)
+        _, velocity, rates = self._columns
+
+        def set_channel(name: str, mean: float, by_position: NDArray, by_velocity: NDArray) -> None:
+            row = q + self.channels.names.index(name)
+            loads.force[row] = mean
+            loads.stiffness[row] = -by_position
+            loads.damping[row] = -by_velocity
+
+        speed = self.state.rotor_speed
+        if "RotSpeed" in self.channels.names:
+            set_channel(
+                "RotSpeed", speed, velocity[GENERATOR], rates[GENERATOR] + rates[DRIVETRAIN]
             )
-        loads = loads.combined(self._rows)
-        speed = velocity[GENERATOR], rates[GENERATOR] + rates[DRIVETRAIN], self.state.rotor_speed
-        own = {"RotSpeed": speed}
         if self.signals is not None:
-            loads.stiffness[:q] += np.diag(np.isin(self.dofs, ROTOR_SIGNALS))
-            power = self.signals[ROTOR_SIGNALS.index(_POWER)]
-            torque = power / self.state.rotor_speed
-            slip = torque * (velocity[GENERATOR] - self._unit(_SPEED))
-            own["GenPwr"] = self._unit(_POWER) + slip, torque * rates[GENERATOR], power
-        for name in own.keys() & set(self.channels.names):
-            k = q + self.channels.names.index(name)
-            loads.stiffness[k], loads.damping[k], loads.force[k] = (
-                -own[name][0],
-                -own[name][1],
-                own[name][2],
-            )
+            # The equation of a signal sets it equal to what `RotorFeedback` gives.
+            loads.stiffness[:q] += np.diag(self._is_signal)
+            # The simulated power is that at `rotor_speed`, but the generator slips against it.
+            torque = self._mean(_POWER) / speed
+            slip = velocity[GENERATOR] - self._unit(_SPEED)
+            by_position = self._unit(_POWER) + torque * slip
+            set_channel("GenPwr", self._mean(_POWER), by_position, torque * rates[GENERATOR])
         return loads
 
     @cached_property
@@ -234,7 +323,7 @@ class AeroelasticTurbine:
         return np.array([known[dof] for dof in self.dofs])
 
     @cached_property
-    def wind(self) -> NDArray:
+    def wind_loads(self) -> NDArray:
         """Rows (q + c, 4) per unit of the wind inputs, without lags and at constant signals."""
         if self.air is None:
             return np.zeros((len(self._rows), WIND_INPUTS))
@@ -242,25 +331,38 @@ class AeroelasticTurbine:
         return self._less_thrust(np.add(*self.aerodynamic.wind_loads), thrust)
 
     @property
+    def wind_forces(self) -> NDArray:
+        """The rows (q, 4) of the degrees of freedom in `wind_loads`."""
+        return self.wind_loads[: len(self.dofs)]
+
+    @property
     def by_pitch(self) -> NDArray:
         """Rows (q + c,) per radian of a blade pitch that is no degree of freedom, without lags."""
-        stiffness = self._structure.stiffness + self.aerodynamic.rotor.stiffness
+        stiffness = self._structural.stiffness + self.aerodynamic.rotor.stiffness
         return -self._rows @ stiffness[:, PITCH]
 
     @cached_property
     def channels(self) -> TurbineChannels:
         """The channels among the rows."""
-        turning = {_SPEED, "drivetrain"} & set(self.dofs)
-        signals = ("RotSpeed",) * bool(turning) + ("GenPwr",) * (self.signals is not None)
+        signals = []
+        if _SPEED in self.dofs or "drivetrain" in self.dofs:
+            signals.append("RotSpeed")
+        if self.signals is not None:
+            signals.append("GenPwr")
         return turbine_channels(self.state, signals)
 
     @cached_property
     def matrices(self) -> TurbineMatrices:
         """The constant matrices of the degrees of freedom."""
-        q, loads, structure = len(self.dofs), self.loads, self.kinematics.structure
+        q = len(self.dofs)
+        loads = self.loads
+        structure = self.structure
+        source = "structural data of the deck"
+        if self.air is not None:
+            source += ", blades and tower in the air"
         controls = None
-        if self.air is not None and self.air.operating and self.signals is None:
-            controls = ControlInputs.of_pitch(self.state.coordinates[PITCH], self.by_pitch[:q])
+        if self.operating and self.signals is None:
+            controls = PitchInput(self.state.coordinates[PITCH], self.by_pitch[:q])
         return TurbineMatrices(
             dofs=self.dofs,
             mass=loads.mass[:q],
@@ -268,11 +370,11 @@ class AeroelasticTurbine:
             stiffness=loads.stiffness[:q],
             force=loads.force[:q],
             point=self.point,
-            wind_force=self.wind[:q, 0],
-            gradient_force=self.wind[:q, 2:].T,
+            wind_force=self.wind_loads[:q, 0],
+            gradient_force=self.wind_loads[:q, 2:].T,
             wind_speed=self.air.wind.speed if self.air else 0.0,
             rotor_speed=self.state.rotor_speed,
-            source="structural data of the deck" + ", blades and tower in the air" * bool(self.air),
+            source=source,
             sampling=self._sampling() if self.air else None,
             frame=structure.frame(self.kinematics.heading),
             controls=controls,
@@ -280,8 +382,10 @@ class AeroelasticTurbine:
 
     def _sampling(self) -> RotorSensitivity | ParkedSensitivity:
         """Return the weights of the wind in the longitudinal load, for filters of the hub wind."""
-        air, rotor = self.aerodynamic, self.kinematics.structure.rotor
-        blade, axes = air.air.aerodynamics.blade, air.air.wind.axes
+        air = self.aerodynamic
+        rotor = self.structure.rotor
+        blade = air.air.aerodynamics.blade
+        axes = air.air.wind.axes
         if air.air.operating:
             radius, step = loaded_radii(rotor.diameter / 2)
             weight = air.slopes[..., 0, 0].mean(axis=0) / blade.length
@@ -293,6 +397,7 @@ class AeroelasticTurbine:
                 rotor_speed=self.state.rotor_speed,
                 speed_std=self.speed_std,
             )
+        # A rotor that does not operate samples the wind at the elements of its blades at rest.
         one = slice(None, None, len(air.flow) // rotor.blades)
         blades = air.sensitivity[one, :, :3, :2] @ air.elements.axes[0, one] / rotor.blades
         forces = np.vstack([blades.reshape(-1, 3, 3), air.tower_sensitivity[:, :3]])
@@ -306,7 +411,9 @@ class AeroelasticTurbine:
     @property  # if it were cached, `plant` would keep the turbine's arrays in a reference cycle
     def nacelle(self) -> NacelleMotion:
         """What the closed-loop simulation takes from the motion."""
-        state, pose, rates = self.state, self.state.pose, self._columns[2]
+        state = self.state
+        pose = self.state.pose
+        rates = self._columns[2]
         along = state.slope(state.varied.apex) @ pose.shaft[0, :, 0]
         pitch = state.slope(state.varied.nacelle[..., 2]) @ pose.nacelle[0, :, 0]
         return NacelleMotion(
@@ -322,14 +429,15 @@ class AeroelasticTurbine:
     @cached_by_grid
     def _plant(self, omega: NDArray) -> NDArray:
         """Return thrust, unbalanced torque and power (n, 3, 6) per wind and `ROTOR_SIGNALS`."""
-        loads, rows = self._open_loop, [self._hub[0], GENERATOR]
-        signals = np.isin(self.dofs, ROTOR_SIGNALS)
+        loads = self._open_loop
+        rows = [self._hub[0], GENERATOR]
         by_signal = -loads.stiffness[rows] - 1j * omega[:, None, None] * loads.damping[rows]
         by_wind = np.tile(self._by_wind + 0j, (len(omega), 1))
         if self._lag is not None:
             by_motion, lagged = self._lagged(omega)
-            by_signal, by_wind = by_signal + by_motion[:, rows], by_wind + lagged
-        hub = np.concatenate([by_wind[..., None], by_signal[..., signals]], axis=-1)
+            by_signal = by_signal + by_motion[:, rows]
+            by_wind = by_wind + lagged
+        hub = np.concatenate([by_wind[..., None], by_signal[..., self._is_signal]], axis=-1)
         assert self.signals is not None
         speed, _, torque, power, _ = self.signals
         by_torque = power / torque if torque else 0.0
@@ -359,15 +467,16 @@ class AeroelasticTurbine:
         """Return the rows (n, q + c, q) per unit motion that `loads` lacks, at omega [rad/s]."""
         loads, by_wind = self._lagged(omega)
         if self.signals is not None:
+            # The simulation has its own lags of thrust and torque, so these are subtracted.
             relative = self._relative_wind[0] + 1j * omega[:, None] * self._relative_wind[1]
-            simulated = loads[:, self._hub] * np.isin(self.dofs, ROTOR_SIGNALS)
+            simulated = loads[:, self._hub] * self._is_signal
             simulated += by_wind[..., None] * relative[:, None]
             loads = self._balanced(loads - self._shapes @ simulated, 0.0)
         return real_product(self._rows, loads)
 
     def _balanced(self, loads: NDArray, simulated: NDArray | float) -> NDArray:
         """Return rows (n, p, k) whose torque beyond the simulated (k,) accelerates the rotor."""
-        inertia = self._structure.mass[:, GENERATOR, None]
+        inertia = self._structural.mass[:, GENERATOR, None]
         return loads - inertia / inertia[GENERATOR] * (loads[:, GENERATOR] - simulated)[:, None]
 
     @cached_property
@@ -375,10 +484,8 @@ class AeroelasticTurbine:
         assert self.turbulence is not None
         assert self.grid is not None
         rows = np.eye(len(self.kinematics.rows))
-        effective, needed = (
-            rows[self._hub[1]] / self._by_wind[1],
-            np.abs(self._rows).max(axis=0) > 0,
-        )
+        effective = rows[self._hub[1]] / self._by_wind[1]
+        needed = np.abs(self._rows).max(axis=0) > 0
         needed[self._hub] = self.signals is not None
         if not self.aerodynamic.air.operating:
             effective = None
@@ -396,7 +503,7 @@ class AeroelasticTurbine:
         if self.turbulence is not None:
             spectra, blades, tower = self._turbulent.inputs(omega)
             blades, sums = np.split(blades, [tower.shape[1]], axis=1)
-        first = np.eye(len(spectra))[0]
+        first = np.eye(len(spectra))[0]  # the rotor-effective wind speed, which the simulation has
         if self._lag is not None:
             blades = blades + self._lag.by_wind(omega, self._lag.patterns if sums is None else sums)
             if self.signals is not None:
@@ -404,27 +511,56 @@ class AeroelasticTurbine:
                 blades = self._balanced(blades, self._by_wind[1] * first)
         return spectra, self._less_thrust(blades + tower, self._by_wind[0] * first)
 
+    def excitation(
+        self,
+        omega: NDArray,
+        seas: Sequence[SeaState],
+        wind: WindState | None,
+        headings: Sequence[float] | None = None,
+    ) -> Excitation:
+        """Return the spectra of seas and of the `wind_inputs`, which are those of `turbulence`."""
+        waves = input_spectra(omega, seas, headings=headings)
+        if self.air is None:
+            return waves
+        spectra, loads = self.wind_inputs(waves.omega)
+        return replace(
+            waves, wind_spectrum=spectra[0], turbulence_spectra=spectra[1:], wind_loads=loads
+        )
+
+    def in_turbulence(self, wind: WindState, grid: WindGrid) -> Self:
+        """Return the turbine with the same mean state in another turbulent wind."""
+        return replace(self, turbulence=wind, grid=grid)
+
+    @cached_property
+    def _in_steady_wind(self) -> Self:
+        return replace(self, turbulence=None)
+
+    def wind_lag(self, omega: NDArray) -> NDArray:
+        """Return the rows (n, q + c, 4) that `wind_loads` lacks, at omega [rad/s]."""
+        # In turbulence, the loads of an input include those of all that is correlated with it.
+        return self._in_steady_wind.wind_inputs(omega)[1] - self.wind_loads
+
     @cached_property
     def periodic(self) -> tuple[NDArray, NDArray]:
         """Orders (k,) and complex amplitudes (k, q + c) of the loads, by the azimuth of blade 1."""
-        rotor, weight = (
-            self.kinematics.structure.rotor,
-            blade_weight(self.state, self.state.pose)[1],
-        )
+        rotor = self.structure.rotor
         orders = np.arange(1, _HARMONICS * rotor.blades + 1)
+        # The loads of equal blades cancel, except at multiples of the blade-passing frequency.
+        passing = orders % rotor.blades == 0
         phases = np.exp(2j * np.pi / rotor.blades * np.outer(orders, range(rotor.blades)))
-        equal, amplitudes = (
-            orders % rotor.blades == 0,
-            np.zeros((len(orders), weight.shape[2]), complex),
-        )
-        own = fourier.amplitudes(weight[0])[1:-1] * ~np.isin(range(weight.shape[2]), self._hub)
-        excess = phases @ (rotor.imbalance or np.zeros(rotor.blades)) / rotor.blades
-        amplitudes[: len(own)] = own[: len(orders)] * (equal + excess)[: len(own), None]
+        imbalance = phases @ (rotor.imbalance or np.zeros(rotor.blades)) / rotor.blades
+
+        weight = fourier.amplitudes(blade_weight(self.state, self.state.pose)[0])[1:-1]
+        weight[:, self._hub] = 0.0  # these rows are aerodynamic loads
+        resolved = min(len(weight), len(orders))
+        amplitudes = np.zeros((len(orders), weight.shape[1]), complex)
+        amplitudes[:resolved] = weight[:resolved] * (passing + imbalance)[:resolved, None]
         if self.air is not None:
-            amplitudes[equal] += fourier.amplitudes(self.aerodynamic.periodic)[orders[equal]]
+            amplitudes[passing] += fourier.amplitudes(self.aerodynamic.periodic)[orders[passing]]
+
         loads = amplitudes @ self._rows.T
         if self.signals is not None:  # the periodic torque accelerates the rotor
-            momentum = self._structure.mass[GENERATOR, GENERATOR] * self.state.rotor_speed
+            momentum = self._structural.mass[GENERATOR, GENERATOR] * self.state.rotor_speed
             loads[:, self.dofs.index(_SPEED)] = amplitudes[:, GENERATOR] / (1j * orders * momentum)
-        acting = np.abs(excess) + equal > 1e-9
+        acting = np.abs(imbalance) + passing > 1e-9
         return orders[acting], loads[acting]

@@ -9,12 +9,7 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import NDArray
 
-from model.aero.performance import (
-    RotorDerivatives,
-    RotorFrame,
-    RotorPerformance,
-    heeled_rotor_frame,
-)
+from model.aero.performance import RotorDerivatives, RotorFrame, RotorPerformance, rotor_frame
 from model.conventions import PLATFORM_DOFS, skew
 from model.dynamics.dofs import reindex
 from model.linearisation.turbine import GENERATOR
@@ -54,7 +49,7 @@ class FreeRotor:
 
     @cached_property
     def _hub(self) -> RotorFrame:
-        return heeled_rotor_frame(self.structure, self._rigid.dofs, self._rigid.point)
+        return rotor_frame(self.structure, self._rigid.dofs, self._rigid.point)
 
     @cached_property
     def _shaft_row(self) -> NDArray:
@@ -77,7 +72,7 @@ class FreeRotor:
         along /= along @ along
         drag_slope = 2 * rigid.tower_drag / rigid.wind_speed
         by_wind = along @ rigid.wind_force - drag_slope * hub.axis[0]
-        return float(by_wind), float(along @ rigid.controls.force[0])
+        return float(by_wind), float(along @ rigid.controls.force)
 
     def derivatives(self, torque_ratio: float) -> RotorDerivatives:
         """Return thrust, torque and their derivatives, given `Drivetrain.torque_ratio`.
@@ -94,7 +89,7 @@ class FreeRotor:
         return RotorDerivatives(
             wind_speed=wind,
             rotor_speed=speed,
-            pitch=float(rigid.controls.point[0]),
+            pitch=float(rigid.controls.point),
             thrust=self.thrust,
             torque=torque,
             thrust_wind=thrust_wind,
@@ -102,7 +97,7 @@ class FreeRotor:
             thrust_pitch=thrust_pitch,
             torque_wind=torque_wind,
             torque_speed=(2 * torque - wind * torque_wind) / speed,
-            torque_pitch=float(shaft @ rigid.controls.force[0]),
+            torque_pitch=float(shaft @ rigid.controls.force),
             source=self.turbine.source,
         )
 
@@ -114,7 +109,7 @@ class FreeRotor:
         """
         rotor = self.derivatives(torque_ratio)
         turbine, (by_pitch, by_torque) = self._without_generator()
-        hub = heeled_rotor_frame(self.structure, turbine.dofs, turbine.point)
+        hub = rotor_frame(self.structure, turbine.dofs, turbine.point)
         # A change of the thrust is spread over the blades as that of a gust is. They deflect and
         # change it in turn, which the closed loop has already included.
         flexible = ~np.isin(turbine.dofs, PLATFORM_DOFS + TOWER_MODES)
@@ -170,7 +165,7 @@ class FreeRotor:
         )
         others = tuple(dof for dof in turbine.dofs if dof != GENERATOR)
         assert turbine.controls is not None
-        controls = np.stack([turbine.controls.force[0], self.by_torque]) @ left.T
+        controls = np.stack([turbine.controls.force, self.by_torque]) @ left.T
         return free.with_dofs(others), np.delete(controls, k, axis=1)
 
 

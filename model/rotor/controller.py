@@ -84,7 +84,8 @@ def notch(frequency: float, numerator: float, denominator: float) -> Filter:
     numerator, denominator : float
         Damping ratios of zeros and poles.
     """
-    middle, square = 2 * frequency, frequency**2
+    middle = 2 * frequency
+    square = frequency**2
     return Filter(
         numerator=np.array([1.0, middle * numerator, square]),
         denominator=np.array([1.0, middle * denominator, square]),
@@ -181,14 +182,14 @@ class TorqueControl:
     rated_speed: float
     minimum_speed: float
     rated_torque: float
-    lowest: float
+    lowest: float = 0.0
     highest: float
     transition: float
-    rate: float
-    proportional: float
-    integral: float
+    rate: float = np.inf
+    proportional: float = 0.0
+    integral: float = 0.0
     optimal_gain: float
-    tip_speed_ratio: float
+    tip_speed_ratio: float = 0.0
     reference_filter: Filter = PASS
     switch_pitch: float
     constant_power: bool

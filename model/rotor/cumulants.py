@@ -42,7 +42,8 @@ class ThrustCumulants:
         responses = _band_means(self.omega, omega, to_wind) * self.amplitude
         single = (responses @ self.basis.conj().T).real
         pair = (single[..., None] * single[..., None, :]).reshape(*single.shape[:-1], -1)
-        third, fourth = pair @ self.third.mean(axis=0), pair @ self.fourth.mean(axis=0)
+        third = pair @ self.third.mean(axis=0)
+        fourth = pair @ self.fourth.mean(axis=0)
         return (third * single).sum(axis=-1), (fourth * pair).sum(axis=-1)
 
     def transferred(self, omega: NDArray, to_wind: NDArray) -> ThrustCumulants:
@@ -113,11 +114,13 @@ def _band_means(lines: NDArray, omega: NDArray, transfer: NDArray) -> NDArray:
 
 def _joint_cumulants(amplitudes: NDArray, probability: NDArray) -> NDArray:
     """Return third and fourth cumulants side by side (r², r + r²), of amplitudes (r, c, f)."""
-    r, count = len(amplitudes), 2 * amplitudes.shape[-1]
+    r = len(amplitudes)
+    count = 2 * amplitudes.shape[-1]
     single = fourier.series(amplitudes, count, axis=-1).reshape(r, -1)
     weights = np.repeat(probability / count, count).astype(single.dtype)
     single -= (single @ weights)[:, None]
     pair = (single[:, None] * single).reshape(r * r, -1)
-    weighted, second = pair * weights, pair @ weights
+    weighted = pair * weights
+    second = pair @ weights
     # The three Gaussian terms are equal once all four indices belong to one channel.
     return np.hstack([weighted @ single.T, weighted @ pair.T - 3 * np.outer(second, second)])

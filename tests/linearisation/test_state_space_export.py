@@ -15,7 +15,7 @@ from fowtio.linear.alerts import check_alerts, stability_alerts
 from fowtio.resources import case_folder
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import rotor_derivatives
-from model.rotor.linear_controller import RotorSchedule
+from model.rotor.schedule import RotorSchedule
 from model.rotor.simulation import steady_state
 from model.rotor.tangent import tangent_rotor
 
@@ -167,7 +167,7 @@ def test_exported_matrices_have_mass_and_aerodynamic_damping(results, oc4):
     np.linalg.cholesky(data.mass.values)
     assert "aerodynamic" in data.damping.long_name
     added = results.model.additional.damping[0, 0]
-    added += results.points[0].system.aeroelastic.aerodynamic.tower.damping[0, 0]
+    added += results.points[0].system.linear_turbine.aerodynamic.tower.damping[0, 0]
     # OpenFAST's linearisation of the same rotor, without tower drag; the BEM models differ.
     assert data.damping.values[0, 0] - added == pytest.approx(linearised.damping[0, 0], rel=0.1)
 
@@ -192,13 +192,12 @@ def test_the_elastic_turbine(idling):
 
 
 @pytest.mark.extended
-def test_the_linear_speed_loop_opens(controlled):
+def test_the_loop_of_a_schedule_opens(controlled):
     schedule = RotorSchedule(rated_power=5.3e6, rated_speed=1.267, loop_frequency=0.15)
     model = replace(
         controlled,
-        controller=schedule,
+        controller=controlled.turbines[-1].tuned(controlled, schedule),
         turbines=(replace(controlled.turbines[-1], inflow=None),),
-        dofs=(*controlled.dofs, "generator_azimuth"),
     )
     plant, closed = (
         fowtio.state_space(model, STEADY, loop=k, headings=[]) for k in ("open", "closed")

@@ -1,6 +1,10 @@
 """Drag models and definitions of the tower-base loads against the references of a study.
 
 python validation/scripts/model_options.py STUDY
+
+References
+----------
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
 """
 
 from __future__ import annotations

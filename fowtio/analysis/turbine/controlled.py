@@ -10,7 +10,6 @@ import numpy as np
 
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.aeroelastic import WIND_FREQUENCIES, Position, aeroelastic_turbine
-from fowtio.analysis.turbine.scheduled import scheduled_point, scheduled_turbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind, wind_grid
@@ -22,10 +21,10 @@ from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import (
     RotorDerivatives,
     RotorPerformance,
-    heeled_rotor_frame,
     mean_loads,
     operating_turbine,
     rotor_derivatives,
+    rotor_frame,
     rotor_performance,
     spinning_inertia,
 )
@@ -46,8 +45,8 @@ from model.rotor.closed_loop import (
     sample_at_rest,
 )
 from model.rotor.controller import RotorController
-from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse, turbine_with_signals, with_idle_dofs
+from model.rotor.schedule import RotorSchedule
 from model.rotor.simulation import ControlledRotor
 from model.rotor.tangent import MeanController
 
@@ -104,31 +103,32 @@ class ControlledTurbine:
 
     def uses_blades(self, model: Model) -> bool:
         """Return whether the turbine is aeroelastic; otherwise it is that of a rotor table."""
-        by_table = (self.table is not None and self.loads == "table") or ROTOR_AZIMUTH in model.dofs
+        by_table = self.table is not None and self.loads == "table"
         scheduled = isinstance(model.controller, RotorSchedule)
         return model.aerodynamics is not None and not (scheduled and by_table)
 
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
         """Return the turbine in an operating condition that this model covers."""
-        speed, schedule = operation.wind_speed, model.controller
+        speed = operation.wind_speed
+        schedule = model.controller
         if not isinstance(schedule, RotorSchedule):
             loop = _ClosedLoop(self, model, operation, settings)
             if model.aerodynamics is None:
                 return loop.without_blade_elements()
             return loop.first_estimate()
         performance = self._performance(model, speed)
-        if not self.uses_blades(model):
-            point = scheduled_turbine(model, schedule, performance, speed)
-            if model.aerodynamics is None or (tower := model.aerodynamics.tower) is None:
-                return point
-            matrices = with_tower_drag(point.matrices, model.structure, tower, model.air_density)
-            return replace(point, matrices=matrices)
         try:
-            rotor, _ = scheduled_point(schedule, performance, speed)
+            rotor = schedule.point(performance, speed)
         except ValueError as error:
             raise OperatingPointError(performance.source, speed, error) from None
-        held = {"rotor_speed": rotor.rotor_speed, "blade_pitch": rotor.pitch}
-        return self._at_fixed_speed(model, operation, settings, held, {})
+        if self.uses_blades(model):
+            held = {"rotor_speed": rotor.rotor_speed, "blade_pitch": rotor.pitch}
+            return self._at_fixed_speed(model, operation, settings, held, {})
+        matrices = operating_turbine(model.structure, model.tower_modes, rotor)
+        if model.aerodynamics is not None and (tower := model.aerodynamics.tower) is not None:
+            matrices = with_tower_drag(matrices, model.structure, tower, model.air_density)
+        note = _held(Path(performance.source).name, speed, rotor.rotor_speed, rotor.pitch)
+        return TurbinePoint(matrices=matrices, notes=(note,))
 
     def _at_fixed_speed(
         self, model: Model, operation: Operation, settings: Settings, held: Position, at: Position
@@ -136,14 +136,10 @@ class ControlledTurbine:
         turbine = aeroelastic_turbine(
             model, operation, settings, {**at, **held}, inflow=self.inflow
         )
-        note = (
-            f"turbine at {operation.wind_speed:g} m/s from blades and aerofoils of AeroDyn at "
-            f"{held['rotor_speed'] * 30 / np.pi:.2f} rpm, pitch "
-            f"{np.degrees(held['blade_pitch']):.2f} deg, speed and pitch held"
-        )
+        note = _held("blades and aerofoils of AeroDyn", operation.wind_speed, **held)
         displaced = partial(self._at_fixed_speed, model, operation, settings, held)
         return TurbinePoint(
-            matrices=turbine.matrices, notes=(note,), aeroelastic=turbine, displaced=displaced
+            matrices=turbine.matrices, notes=(note,), mounted=turbine, displaced=displaced
         )
 
     def rotor(self, model: Model) -> ControlledRotor:
@@ -162,6 +158,15 @@ class ControlledTurbine:
         )
         return kept("rotor", content_key(rotor), lambda: rotor, 4)  # with its tables
 
+    def tuned(self, model: Model, schedule: RotorSchedule) -> RotorController:
+        """Return the controller that follows a schedule with this rotor."""
+        performance = self._performance(model)
+        inertia = spinning_inertia(model.structure) + model.drivetrain.inertia
+        try:
+            return schedule.controller(performance, inertia, model.drivetrain.efficiency)
+        except ValueError as error:
+            raise ModelError(f"{performance.source}: {error}") from None
+
     def _from_table(self, model: Model, speed: float | None = None) -> RotorPerformance | None:
         if self.table is None:
             return None
@@ -176,9 +181,18 @@ class ControlledTurbine:
         return performance_through(performance, self.linearised) if self.linearised else performance
 
 
+def _held(source: str, wind_speed: float, rotor_speed: float, blade_pitch: float) -> str:
+    """Return the note on a turbine in open loop."""
+    return (
+        f"turbine at {wind_speed:g} m/s from {source} at {rotor_speed * 30 / np.pi:.2f} rpm, "
+        f"pitch {np.degrees(blade_pitch):.2f} deg, speed and pitch held"
+    )
+
+
 def _rigid_performance(model: Model) -> RotorPerformance:
     """Return the coefficients of the blade elements, which take longer than an operating point."""
-    aerodynamics, density = model.aerodynamics, model.air_density
+    aerodynamics = model.aerodynamics
+    density = model.air_density
     assert aerodynamics is not None
     key = content_key(aerodynamics.blade_elements(model.rotor), density)
     return stored("performance", key, lambda: aerodynamics.performance(model.rotor, density))
@@ -192,7 +206,8 @@ def _at_fixed_hub(
     These are `ControlledPoint.mean_errors` and the `relative_std_error`. With the hub at rest, all
     depend on the floater through its heel only.
     """
-    count, seed = settings.realisations or FEWEST_RECORDS, settings.seed
+    count = settings.realisations or FEWEST_RECORDS
+    seed = settings.seed
 
     def simulate() -> tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
         sample = sample_at_rest(in_wind, in_wind.records(spectra, count, seed))
@@ -222,13 +237,12 @@ class _ClosedLoop:
     def __init__(
         self, turbine: ControlledTurbine, model: Model, operation: Operation, settings: Settings
     ):
-        self.turbine, self.model, self.operation, self.settings = (
-            turbine,
-            model,
-            operation,
-            settings,
-        )
-        self.rotor, self.speed = turbine.rotor(model), operation.wind_speed
+        self.turbine = turbine
+        self.model = model
+        self.operation = operation
+        self.settings = settings
+        self.rotor = turbine.rotor(model)
+        self.speed = operation.wind_speed
         if np.cos(error := operation.yaw_error) < np.cos(_LARGEST_YAW_ERROR):
             raise ModelError(
                 f"the yaw error at {self.speed:g} m/s is {np.degrees(error):g}°, but an operating "
@@ -236,18 +250,21 @@ class _ClosedLoop:
                 "(PropagationDir and NacYaw of a deck), or set Turbine to parked or idling."
             )
         wind = turbulent_wind(operation, model.structure, model.options)
-        self.spectra, self.wind_std, self.within = None, 0.0, 0.0
+        self.spectra = None
+        self.wind_std = 0.0
+        self.within = 0.0
         if wind is not None and standard_deviation(wind):
             self.spectra = _rotor_turbulence(model, self.rotor, self.speed, wind)
             self.wind_std = float(
                 np.sqrt(np.trapezoid(self.spectra.wind_spectrum, self.spectra.omega))
             )
+            # The part of the turbulence that the rotor averages out still changes its mean loads.
             whole = wind_grid(model.structure, settings).variance(wind, self.spectra.omega)
             self.within = float(np.sqrt(max(whole - self.wind_std**2, 0.0)))
+        inflow = ", dynamic inflow" if self.rotor.inflow else ""
         self.note = (
             f"turbine at {self.speed:g} m/s in closed loop (thrust and torque from "
-            f"{Path(self.rotor.performance.source).name}"
-            f"{', dynamic inflow' * bool(self.rotor.inflow)})"
+            f"{Path(self.rotor.performance.source).name}{inflow})"
         )
 
     def first_estimate(self) -> TurbinePoint:
@@ -260,7 +277,7 @@ class _ClosedLoop:
         turbine = self._aeroelastic({}, np.array(signals) @ weights / weights.sum())
         return TurbinePoint(
             matrices=turbine.matrices,
-            aeroelastic=turbine,
+            mounted=turbine,
             displaced=lambda position: self._displaced(self._simulate_at(position), position),
         )
 
@@ -282,6 +299,7 @@ class _ClosedLoop:
         thrust, torque = self._aeroelastic(position, signals).hub_loads
         rigid = _rigid_performance(self.model)
         loads = mean_loads(rigid, _WIND_FACTORS * self.speed, signals[0], signals[1], self.within)
+        # The rigid, upright rotor is simulated in the wind that gives it the same torque.
         factor = float(np.interp(torque, np.maximum.accumulate(loads[1]), _WIND_FACTORS))
         point = self._simulate(factor, float(thrust / np.interp(factor, _WIND_FACTORS, loads[0])))
         controller = MeanController.about(self.rotor, point.in_wind.speed, self.wind_std, factor)
@@ -295,7 +313,7 @@ class _ClosedLoop:
             matrices=turbine.matrices,
             notes=(self.note,),
             controlled=replace(point, response=replace(point.response, nacelle=nacelle)),
-            aeroelastic=turbine,
+            mounted=turbine,
             displaced=partial(self._displaced, point),
         )
 
@@ -322,11 +340,13 @@ class _ClosedLoop:
 
     def _on_structure(self, means: np.ndarray) -> TurbinePoint:
         """Return the rigid rotor of the table on the structure, as `turbine_with_signals` needs."""
-        structure, mean = self.model.structure, dict(zip(ROTOR_SIGNALS, means, strict=True))
-        thrust, torque = mean["rotor_thrust"], mean["generator_torque"] * self.rotor.torque_ratio
+        structure = self.model.structure
+        mean = dict(zip(ROTOR_SIGNALS, means, strict=True))
+        thrust = mean["rotor_thrust"]
+        torque = mean["generator_torque"] * self.rotor.torque_ratio
         loads = replace(self._derivatives(means, self.speed), thrust=thrust, torque=torque)
         turbine = operating_turbine(structure, self.model.tower_modes, loads, collective=False)
-        hub = heeled_rotor_frame(structure, turbine.dofs, turbine.point)
+        hub = rotor_frame(structure, turbine.dofs, turbine.point)
         # The rotor turns freely, so its inertia about the shaft does not roll with the nacelle.
         spinning = spinning_inertia(structure) * np.outer(hub.torque_row, hub.torque_row)
         force = turbine.force - thrust * hub.thrust_row - torque * hub.torque_row
@@ -377,7 +397,8 @@ def _rotor_turbulence(
     model: Model, rotor: ControlledRotor, speed: float, wind: WindState
 ) -> Excitation:
     """Return the rotor-effective wind spectra at the nominal rotor speed."""
-    blades, torque = model.structure.rotor, rotor.controller.torque
+    blades = model.structure.rotor
+    torque = rotor.controller.torque
     turning = torque.tip_speed_ratio * speed / rotor.performance.radius or torque.rated_speed
     turning = float(np.clip(turning, torque.minimum_speed, torque.rated_speed))
     sampling = rotor_sensitivity(blades.diameter, blades.blades, turning, speed)

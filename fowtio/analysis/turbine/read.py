@@ -33,10 +33,11 @@ from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.study.case import ALL_DOFS, Study
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import spinning_inertia
-from model.aeroelastic.kinematics import ROTOR_DOFS
 from model.linearisation.rotor import FreeRotor
+from model.linearisation.turbine import GENERATOR
 from model.rotor.controller import RotorController
-from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
+from model.rotor.schedule import RotorSchedule
+from model.structure.kinematics import ROTOR_DOFS
 from model.structure.turbine import Drivetrain
 
 INERTIA_RTOL = 0.1  # it changes the frequency of the speed loop by 5 %
@@ -59,6 +60,7 @@ def with_turbine(
     controller, table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController)
     points, rotors = _linearised(model, study, deck, known, files, closed_loop)
+    # The points are sorted by wind speed, so those that have a rotor are the last.
     in_loop = points[len(points) - len(rotors) :]
     tables = [points[: len(points) - len(rotors)]]
     if study.turbine is not None:
@@ -89,6 +91,9 @@ def with_turbine(
         controlled = replace(controlled, remainder=TabulatedTurbine.of(model, remainders))
     else:
         notes += [note for point in in_loop for note in point.notes if isinstance(note, Alert)]
+    if study.rotor and isinstance(controller, RotorSchedule) and GENERATOR in model.dofs:
+        controller = controlled.tuned(model, controller)
+        model = replace(model, dofs=tuple(dof for dof in model.dofs if dof != GENERATOR))
     if study.parts.controller and table:
         notes.append(f"the rotor performance table of the controller is {table}")
     notes += _inertia_alerts(model, rotors)
@@ -119,7 +124,9 @@ def _linearised(
         )
     floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
     of_study = Candidates(known, floater)
-    points, rotors, problems = [], [], []
+    points = []
+    rotors = []
+    problems = []
     for row in files:
         candidates, notes = _candidates(row, deck, of_study)
         turbine = LinearisedTurbine(row, candidates, by_blades)
@@ -145,7 +152,8 @@ def _candidates(
     files: LinFiles, deck: Deck | None, of_study: Candidates
 ) -> tuple[Candidates, list[str | Alert]]:
     """Return the parts of the deck that made some files, or else those of the study, with notes."""
-    path, notes = files.entry.deck, list[str | Alert]()
+    path = files.entry.deck
+    notes = list[str | Alert]()
     if path is None and deck is not None and (path := deck_beside(files.entry.files[0])):
         notes.append(f"{files.name}: made by the deck beside it, {path.name}")
     if path is None:
@@ -202,7 +210,7 @@ def _controller(
     """Return the controller of a study and the path of its rotor table.
 
     Matrices of the turbine in wind replace the deck's controller. A RotorTable does not replace
-    OpenFAST's simple variable-speed control, unless the study asks for the linear speed loop.
+    OpenFAST's simple variable-speed control, unless the study frees the generator.
     """
     if path := study.parts.controller:
         discon = read_discon(path)
@@ -214,7 +222,8 @@ def _controller(
     if deck is None:
         return None, None
     servodyn = None if study.wind_speeds else deck.servodyn
-    condition, ratio = deck.condition, read_input(deck.elastodyn.path).number("GBRatio", 1.0)
+    condition = deck.condition
+    ratio = read_input(deck.elastodyn.path).number("GBRatio", 1.0)
     if study.rotor is None:
         if study.wind_speeds or not deck.can_operate:
             return None, None
@@ -229,7 +238,7 @@ def _controller(
             return fixed, table
         assert servodyn is not None
         return deck_controller(servodyn, condition, ratio), table
-    if servodyn and deck.has_torque_curve and ROTOR_AZIMUTH not in (study.dofs or ()):
+    if servodyn and deck.has_torque_curve and GENERATOR not in (study.dofs or ()):
         return deck_controller(servodyn, condition, ratio), study.rotor.path
     values = {item.name: getattr(study.rotor, item.name) for item in fields(RotorSchedule)}
     return RotorSchedule(**values), study.rotor.path

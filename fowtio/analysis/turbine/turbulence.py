@@ -14,12 +14,8 @@ from model.aero.performance import rotor_performance
 from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, rotor_sensitivity
 from model.environment.wind import WindState, standard_deviation
-from model.structure.turbine import (
-    TurbineMatrices,
-    TurbineStructure,
-    gradient_forces,
-    tower_top_motion,
-)
+from model.structure.matrices import gradient_forces, tower_top_motion
+from model.structure.turbine import TurbineMatrices, TurbineStructure
 
 
 def with_gradients(
@@ -77,8 +73,11 @@ def in_turbulence(model: Model, point: TurbinePoint, wind: WindState | None) -> 
     """
     if model.thrust_table is None or wind is None:
         return point
-    turbine, rotor, path = point.matrices, model.rotor, Path(model.thrust_table.source)
-    speed, std = turbine.wind_speed, standard_deviation(wind)
+    turbine = point.matrices
+    rotor = model.rotor
+    path = Path(model.thrust_table.source)
+    speed = turbine.wind_speed
+    std = standard_deviation(wind)
     performance = rotor_performance(
         model.thrust_table, rotor.diameter / 2, model.air_density, speed
     )

@@ -8,19 +8,18 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
-from model.aeroelastic.kinematics import (
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
+from model.structure.kinematics import (
     ACCELERATIONS,
     COORDINATES,
+    RIGID_ROTOR_DOFS,
     ROOT_CHANNELS,
     ROOT_ROWS,
     Kinematics,
     section_names,
 )
-from model.aeroelastic.structure import LinearLoads, MeanState, structural_loads
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import reindex
-from model.structure.frame import with_platform
-from model.structure.tower import TOWER_MODES
+from model.structure.loads import LinearLoads, MeanState, structural_loads
 from model.structure.turbine import TurbineMatrices, TurbineStructure
 
 CYCLIC_ROWS = tuple(row for row in ROOT_ROWS if not row.endswith("collective"))
@@ -63,9 +62,10 @@ def turbine_channels(
 
     The root moments need `blades`, and the loads above the tower base need the `tower`.
     """
-    kinematics, rotor = state.kinematics, state.kinematics.structure.rotor
-    above = (*_YAW_BEARING, *section_names(kinematics.sections)[12:])
-    names = (*ACCELERATIONS, *_BASE, *above * tower, *signals)
+    kinematics = state.kinematics
+    rotor = state.kinematics.structure.rotor
+    above = (*_YAW_BEARING, *section_names(kinematics.sections)[12:]) if tower else ()
+    names = (*ACCELERATIONS, *_BASE, *above, *signals)
     selection = reindex(np.eye(len(kinematics.rows)), kinematics.rows, names, 0)
     if blades and rotor.blades == 3:
         parts = state.pose.mbc[0] if kinematics.locked else np.eye(3)
@@ -84,65 +84,54 @@ def turbine_channels(
     )
 
 
-@dataclass(frozen=True, eq=False)
-class MatrixChannels:
-    """The channels of a turbine that is given by its matrices, like those of `AeroelasticTurbine`.
+def matrix_loads(
+    turbine: TurbineMatrices, structure: TurbineStructure, sections: Sequence[float], *, tower: bool
+) -> tuple[TurbineChannels, LinearLoads, NDArray]:
+    """Return `channels`, `loads` and `wind_loads` of a `LinearTurbine` from mounted matrices.
 
     The structure with a rigid rotor gives the inertia and the weight in each section. All other
     loads that the matrices put on the platform, except the drag of the tower, act on the nacelle.
 
-    Attributes
+    Parameters
     ----------
-    loads : LinearLoads
-        The equations of the q degrees of freedom, then the channels (q + c, q).
-    wind : (q + c, 4) array
+    turbine : TurbineMatrices
+        Its first degrees of freedom are the six platform motions.
+    sections : sequence of float
+        Heights above still water [m].
+    tower : bool
+        Whether the structure has the true mass distribution of the tower.
     """
-
-    dofs: tuple[str, ...]
-    point: NDArray
-    channels: TurbineChannels
-    loads: LinearLoads
-    wind: NDArray
-
-
-def matrix_channels(
-    turbine: TurbineMatrices, structure: TurbineStructure, sections: Sequence[float], *, tower: bool
-) -> MatrixChannels:
-    """Return the channels of mounted matrices, with sections at heights above still water [m].
-
-    `tower` tells whether the structure has the true mass distribution of the tower.
-    """
-    turbine = turbine.with_dofs(with_platform(turbine.dofs))
-    rigid = tuple(d if d in PLATFORM_DOFS + TOWER_MODES else "" for d in turbine.dofs)
+    rigid = tuple(d if d in RIGID_ROTOR_DOFS else "" for d in turbine.dofs)
     azimuth = 2 * np.pi * np.arange(2 * structure.rotor.blades) / (2 * structure.rotor.blades)
     kinematics = Kinematics(
         replace(structure, blade=None), rigid, turbine.frame.heading, azimuth, tuple(sections), True
     )
     state = MeanState(kinematics, reindex(turbine.point, rigid, COORDINATES))
-    channels, own = turbine_channels(state, blades=False, tower=tower), structural_loads(state)
-    turned = _by_position(state, channels.selection, turbine.force[:6] - own.force[:6])
-    own = own.combined(channels.selection - channels.transfer @ np.eye(6, len(kinematics.rows)))
+    channels = turbine_channels(state, blades=False, tower=tower)
+    structural = structural_loads(state)
+    turned = _by_position(state, channels.selection, turbine.force[:6] - structural.force[:6])
+    # A channel is the whole load on the platform, corrected by what acts below its section.
+    structural = structural.combined(
+        channels.selection - channels.transfer @ np.eye(6, len(kinematics.rows))
+    )
     mass, damping, stiffness = (
         np.vstack([whole, channels.transfer @ whole[:6] + reindex(part, COORDINATES, rigid)])
         for whole, part in (
-            (turbine.mass, own.mass),
-            (turbine.damping, own.damping),
-            (turbine.stiffness, own.stiffness - turned),
+            (turbine.mass, structural.mass),
+            (turbine.damping, structural.damping),
+            (turbine.stiffness, structural.stiffness - turned),
         )
     )
     drag = turbine.tower_drag * _drag_below(channels, turbine, structure)
-    force = np.append(turbine.force, own.force + channels.transfer @ turbine.force[:6] - drag)
+    force = np.append(
+        turbine.force, structural.force + channels.transfer @ turbine.force[:6] - drag
+    )
     wind = turbine.wind_inputs.T
     by_wind = channels.transfer @ wind[:6]
     if turbine.wind_speed:
         by_wind[:, 0] -= 2 * drag / turbine.wind_speed
-    return MatrixChannels(
-        turbine.dofs,
-        turbine.point,
-        channels,
-        LinearLoads(force=force, mass=mass, damping=damping, stiffness=stiffness),
-        np.vstack([wind, by_wind]),
-    )
+    loads = LinearLoads(force=force, mass=mass, damping=damping, stiffness=stiffness)
+    return channels, loads, np.vstack([wind, by_wind])
 
 
 def _drag_below(
