@@ -13,7 +13,7 @@ from fowtio.calibration.results import UPPER_LIMIT, Calibration, Change
 from fowtio.errors import ModelError
 from fowtio.report.document import Bullets, Document, Section, Verbatim
 from fowtio.report.quantities import display_unit
-from fowtio.report.table import Column, Table, table_of
+from fowtio.report.table import Table, table_of
 from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.validation.report import validation_document
 from fowtio.validation.results import as_flag
@@ -44,7 +44,7 @@ def calibration_document(result: Calibration, path: Path) -> Document:
     validation, text = validation_document(result.validation), result.study_text(path.parent)
     assert validation.cover is not None
     verdicts = [_fit_verdict(result), headline(result.validation.cases())]
-    coefficients, correlation = _coefficients(result), _correlation(result)
+    coefficients = _coefficients(result)
     changes = [_changes(result, use) for use in (CALIBRATION, VALIDATION)]
     cases = "; ".join(case.title for case in result.fitted_cases)
     lead, advice = f"The coefficients were fitted to {cases}.", _advice(result)
@@ -70,14 +70,10 @@ def calibration_document(result: Calibration, path: Path) -> Document:
         ],
         closing=[Verbatim(f"Calibrated study: {path}")],
         sections=[
-            Section(
-                "Calibration",
-                [*advice, *changes, Bullets("Method of the fit", METHOD)],
-                fold=[correlation],
-            ),
+            Section("Calibration", [*advice, *changes, Bullets("Method of the fit", METHOD)]),
             *validation.sections,
         ],
-        sheets=[("Calibration", [coefficients, correlation, *changes]), *validation.sheets],
+        sheets=[("Calibration", [coefficients, *changes]), *validation.sheets],
         attachments={**validation.attachments, path.name: lambda to: write_file(to, text)},
         data=_data(result) | {"study": path, "validation": validation.data},
         passed=result.verdict == PASS and validation.passed,
@@ -141,16 +137,6 @@ def _coefficients(result: Calibration) -> Table:
         " this coefficient, or others can replace it."
     ) * any(c.status == UPPER_LIMIT for c in result.coefficients)
     return table_of("coefficients", "Fitted coefficients", result.coefficients, cells, note)
-
-
-def _correlation(result: Calibration) -> Table:
-    names, matrix = [c.name for c in result.coefficients], result.estimate.correlation
-    return Table(
-        name="correlation",
-        title="Correlation of the estimates",
-        columns=(Column(name="Coefficient"), *(Column(name=name, decimals=2) for name in names)),
-        rows=tuple((name, *row) for name, row in zip(names, matrix.tolist(), strict=True)),
-    )
 
 
 def _changes(result: Calibration, use: str) -> Table | None:

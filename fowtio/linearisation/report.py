@@ -15,11 +15,10 @@ from fowtio.linearisation.mbc import AveragedPoint, MbcResult
 from fowtio.linearisation.trim import RPM
 from fowtio.report.document import Bullets, Cover, Document, Rows, Section, Verbatim
 from fowtio.report.quantities import dof_label
-from fowtio.report.table import Column, Table, table_of
+from fowtio.report.table import Table, table_of
 from fowtio.results.report.campbell import campbell_drawing, campbell_section
 from fowtio.validation.openfast.report import InputSummary, changes_by_file, with_changes
 
-_MAX_SHEET_ENTRIES = 20_000  # larger matrices are only in the .mat file
 _MBC_LEAD = (
     "These are the modes of the system that was linearised, after the multi-blade coordinate (MBC)"
     " transformation and the average over azimuth. If the files hold the turbine alone, they are"
@@ -87,7 +86,6 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
     files = [file for point in points for file in point.files]
     notes = [*_mass_sources(points), *notes_of(result.alerts)]
     modes = [_mode_table(point) for point in points]
-    sheets = [(f"Point {k + 1}", [modes[k], *_matrix_tables(p)]) for k, p in enumerate(points)]
     return Document(
         name="mbc",
         title="Modes in multi-blade coordinates",
@@ -104,7 +102,7 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
             Section("Operating points", [table], fold=modes),
             Section("Assumptions and limits", [Bullets("", [*_MBC_LIMITS, *notes])]),
         ],
-        sheets=[("Campbell", [table, *diagram.tables()]), *sheets],
+        sheets=[("Campbell", [table, *diagram.tables()]), ("Modes", modes)],
         drawings=lambda: [drawing],
         attachments={"mbc.mat": lambda path: write_mat(path, {"points": [*map(_arrays, points)]})},
         data={
@@ -186,25 +184,3 @@ def _point_data(point: AveragedPoint) -> dict[str, Any]:
         "periodicity": dict(zip(("before", "after"), point.periodicity, strict=True)),
         "modes": _modes(point),
     }
-
-
-def _matrix_tables(point: AveragedPoint) -> list[Table]:
-    model, second = point.state_space, point.second_order
-    x, u, y, q = model.state_names, model.input_names, model.output_names, second.dofs
-    tables = []
-    for title, matrix, rows, heads in (
-        (f"Mass matrix M; source: {point.mass_source}", second.mass, q, q),
-        ("Damping matrix B", second.damping, q, q),
-        ("Stiffness matrix K", second.stiffness, q, q),
-        ("State matrix A", model.A, x, x),
-        ("Input matrix B", model.B, x, u),
-        ("Output matrix C", model.C, y, x),
-        ("Feedthrough matrix D", model.D, y, u),
-    ):
-        columns = (Column(name="Row"), *(Column(name=name, scientific=4) for name in heads))
-        cells = tuple((name, *row) for name, row in zip(rows, matrix.tolist(), strict=True))
-        if matrix.size > _MAX_SHEET_ENTRIES:
-            columns, cells = columns[:1], (("This matrix is too large; see mbc.mat.",),)
-        if matrix.size:
-            tables.append(Table(name="matrix", title=title, columns=columns, rows=cells))
-    return tables

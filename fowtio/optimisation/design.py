@@ -35,7 +35,7 @@ from model.loads.channels import MOTION_CHANNELS
 from model.loads.peaks import resonance_peak
 from model.loads.resultants import HEEL
 from model.loads.statistics import Statistics, stack
-from model.mooring.system import MooringState, line_profiles, mooring_state
+from model.mooring.system import MooringState, mooring_state
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -138,11 +138,6 @@ class Design:
         if case and case not in self.mean_moorings:
             self.mean_moorings[case] = mooring_state(self.floater.mooring, self.mean_offset(case))
         return self.mean_moorings[case] if case else self.floater.at_rest
-
-    def line_shapes(self, case: str = "") -> np.ndarray:
-        """Return points (l, n, 3) along the legs of the `moorings`, from their anchors [m]."""
-        points = line_profiles(self.floater.mooring, self.moorings(case), 301)[0]
-        return points.reshape(len(self.floater.hull.fairleads), -1, 3)
 
     def rope_clearance(self, case: str) -> float:
         """Return the smallest height of a rope above the seabed, or the depth without ropes."""

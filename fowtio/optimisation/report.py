@@ -44,6 +44,7 @@ _UNITS = {
     **dict.fromkeys(("limit", "value"), "that of its quantity"),
     "objective": "that of the stage's objective",
     "cost_items": "EUR",
+    "quantity": "that of its cost item",
     "seconds": "s",
     "step": "steps of the grid",
 }
@@ -111,20 +112,17 @@ def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, 
             *filter(None, [tables.load_case_table(result, findings)]),
         ],
         **stages,
-        "Sensitivities": [
-            tables.sensitivity_table(result, findings, n) for n in findings.sensitivities
-        ],
-        "Cost": [tables.cost_table(findings), tables.quantity_table(findings)],
+        "Cost": [tables.cost_table(findings)],
     }
 
 
 def _stage_tables(result: OptimisationResult, findings: Findings, name: str) -> list[Table]:
-    """Return the tables of a stage: optima, constraints, Pareto front and failures."""
+    """Return the tables of a stage: selected designs, constraints, Pareto front and failures."""
     stage = result.stages[name]
     limits = [tables.constraint_table(result, findings, name)] if stage.constraints else []
     failures = tables.failure_table(stage)
     if stage.best is not None:
-        return [tables.optimum_table(result, findings, name), *limits, failures]
+        return [*limits, failures]
     picks, front = (tables.front_table(result, name, picked=p) for p in (True, False))
     return [picks, *limits, front, failures]
 
@@ -141,25 +139,19 @@ def _sections(
     """Return the sections of the report."""
     optima, searches, *checked = shown["Optima"]
     title = "Optima and reference design"
-    out = [Section(title, (optima, *checked, Figures(["hulls", "lines"]), searches))]
+    out = [Section(title, (optima, *checked, Figures(["hulls"]), searches))]
     for name, stage in result.stages.items():
         group = shown[f"Stage {name}"]
         open_ones = len(group) - (1 if stage.best is not None else 2)
-        kinds = ("evolution", "variables", "pareto", "parallel")
-        figures = Figures([f"{kind}_{name}" for kind in kinds])
+        figures = Figures(group=name)
         out.append(
             Section(f"Stage {name}", [*group[:open_ones], figures], fold=tuple(group[open_ones:]))
         )
     words = [sensitivity_statement(result, findings, n) for n in findings.sensitivities]
-    around = Figures([f"sensitivity_{n}" for n in findings.sensitivities])
     return [
         *out,
-        Section(
-            "Sensitivity of the optima",
-            (Bullets("", words), around) if words else (),
-            fold=tuple(shown["Sensitivities"]),
-        ),
-        Section("Cost", (shown["Cost"][0], Figures(["cost"])), fold=(shown["Cost"][1],)),
+        Section("Sensitivity of the optima", [Bullets("", words)] if words else []),
+        Section("Cost", shown["Cost"]),
         Section("Assumptions", (Bullets("", assumptions(result)),)),
     ]
 
@@ -214,6 +206,7 @@ def _data(result: OptimisationResult, findings: Findings) -> dict:
             **_dimensions(result, findings.reference.design),
             "values": _values(result.reference_values),
             "cost_items": _items(findings.reference),
+            "cost_quantities": _quantities(findings.reference),
         },
         "stages": {n: _stage(result, findings, n) for n in result.stages},
         "assumptions": assumptions(result),
@@ -247,6 +240,11 @@ def _dimensions(result: OptimisationResult, design: np.ndarray) -> dict[str, flo
 
 def _items(shown: Shown) -> dict[str, float]:
     return {i.name: i.cost for i in shown.analysed.account}
+
+
+def _quantities(shown: Shown) -> dict[str, dict]:
+    """Return how much of each cost item is bought."""
+    return {i.name: {"quantity": i.quantity, "unit": i.unit} for i in shown.analysed.account}
 
 
 def _design(result: OptimisationResult, stage: StageResult, row: int) -> dict:
@@ -287,6 +285,7 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
         "picks": [pareto[at[int(row)]] for row in stage.picks],
         "sensitivity": [_sensitivity(s.objectives[0], m) for m in moved],
         "cost_items": _items(shown),
+        "cost_quantities": _quantities(shown),
     }
 
 

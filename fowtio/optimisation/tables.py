@@ -1,4 +1,4 @@
-"""Tables of an optimisation: designs, constraints, costs and sensitivities."""
+"""Tables of an optimisation: designs, constraints, searches and costs."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import numpy as np
 
 from fowtio.optimisation.archive import failed_constraints
 from fowtio.optimisation.run import SHOWN, OptimisationResult, StageResult, relative_values
-from fowtio.optimisation.sensitivity import Findings, binding, shown_row
+from fowtio.optimisation.sensitivity import Findings, shown_row
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from model.design.quantities import QUANTITIES, split_name
 from model.design.space import DIMENSIONS
@@ -160,51 +160,6 @@ def optima_table(result: OptimisationResult, findings: Findings) -> Table:
     note = f"Stage {several} has one selected design for each objective. " if several else ""
     title = "Optima and reference design"
     return table_of("optima", title, findings.designs, cells, note + case_note(names))
-
-
-def optimum_table(result: OptimisationResult, findings: Findings, name: str) -> Table:
-    """Return what a stage with one objective found.
-
-    The search's best, the best after the local search, the reference, and the change from it.
-    """
-    stage, base = result.stages[name], findings.reference
-    a, grid = stage.archive, stage.stage.method == "grid"
-    heads, at = ["Every design" if grid else "Search"], [stage.found]
-    if result.study.polish and not grid:
-        heads, at = [*heads, "Local search"], [stage.found, stage.best]
-    designs = a.designs[np.array(at)]
-    rows: list[tuple[str, str, np.ndarray, float | None]] = [
-        (dimension_label(d), of, designs[:, k], float(base.design[k]))
-        for k, (d, of) in enumerate(result.dimensions.items())
-    ]
-    if "line_length" in result.model.names:
-        rows.append(
-            (label("line_slack"), "", result.model.line_slack(designs), base.value("line_slack"))
-        )
-    rows += [
-        (text, unit(n), a.value(n, at), result.reference_values.get(n))
-        for n, text in labels(a.names).items()
-    ]
-    note = (
-        "The local search starts at the best design and ends where no neighbour on the grid is"
-        " better."
-        if len(heads) > 1
-        else ""
-    )
-    return Table(
-        name=f"optimum_{name}",
-        title=f"Stage {name}: optimum",
-        columns=columns(
-            "Quantity | Unit",
-            *(f"{head} [{ROW}]" for head in (*heads, "Reference")),
-            "Change from reference [%:.1f]",
-        ),
-        rows=tuple(
-            (text, shown, *values.tolist(), reference, percent(values[-1], reference))
-            for text, shown, values, reference in rows
-        ),
-        note=f"{case_note(a.names)} {note}".strip(),
-    )
 
 
 def front_table(result: OptimisationResult, name: str, *, picked: bool) -> Table:
@@ -366,51 +321,6 @@ def cost_table(findings: Findings) -> Table:
     rows.append(("Sum", "M€", *(sum(column) for column in list(zip(*rows, strict=True))[2:])))
     heads = columns("Item | Unit", *(f"{name} [{ROW}:.3f]" for name in accounts))
     return Table(name="cost", title="Cost by item", columns=heads, rows=tuple(rows))
-
-
-def quantity_table(findings: Findings) -> Table:
-    """Return the quantities that are bought: steel, ballast, hours, paint, lines, anchors."""
-    accounts = {d.label: d.analysed.account for d in findings.designs}
-    scale, rows = {"kg": ("t", 1e-3), "m2": ("m²", 1.0)}, []
-    for items in zip(*accounts.values(), strict=True):
-        shown, factor = scale.get(items[0].unit, (items[0].unit, 1.0))
-        rows.append(
-            (items[0].name, shown, *(float(np.ravel(i.quantity)[0]) * factor for i in items))
-        )
-    heads = columns("Item | Unit", *(f"{name} [{ROW}:.1f]" for name in accounts))
-    return Table(name="bought", title="Quantities behind the cost", columns=heads, rows=tuple(rows))
-
-
-def sensitivity_table(result: OptimisationResult, findings: Findings, name: str) -> Table:
-    """Return the effect of each variable on the objective and on the active constraints."""
-    stage, moved = result.stages[name], findings.sensitivities[name]
-    objective = stage.stage.objectives[0]
-    near = list(dict.fromkeys(c.quantity for c in binding(stage, moved) if c.quantity != objective))
-
-    of = {s.variable.unit for s in moved}
-
-    def value(item, n: str) -> float:
-        return float(item[0].of(n)[item[1]])
-
-    cells = {
-        "Variable": lambda item: variable_label(item[0].variable),
-        "Steps [:.0f]": lambda item: float(item[0].step[item[1]]),
-        f"Value [{of.pop() if len(of) == 1 else ''}:.2f]": lambda item: float(
-            item[0].value[item[1]]
-        ),
-        **quantity_cells([objective], value),
-        "Change [%:.2f]": lambda item: float(100 * item[0].change(objective)[item[1]]),
-        **quantity_cells(near, value),
-        "Not allowed because": lambda item: why(item[0].broken[item[1]]),
-    }
-    note = "One variable is varied in grid steps; the others are constant."
-    return table_of(
-        f"sensitivity_{name}",
-        f"Stage {name}: one-at-a-time sensitivity",
-        [(s, k) for s in moved for k in range(len(s.step))],
-        cells,
-        f"{note} {case_note([objective, *near])}".strip(),
-    )
 
 
 def variable_label(variable) -> str:

@@ -8,7 +8,7 @@ with colour vision deficiencies can distinguish.
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import accumulate
 from typing import Literal, NamedTuple, TypedDict
@@ -26,7 +26,7 @@ Marker = Literal["circle", "square", "diamond", "triangle"]
 
 SMALL, HALF, FULL = 256.0, 372.0, 770.0  # panel widths
 FONT_SIZE, TITLE_SIZE, LINE_HEIGHT = 10.0, 11.5, 12.0
-_LEFT, _RIGHT, _TOP, _BOTTOM = 40.0, 8.0, 23.0, 32.0  # minimum margins of a panel
+_LEFT, _RIGHT, _TOP, BOTTOM = 40.0, 8.0, 23.0, 32.0  # minimum margins of a panel
 _PLOT_GAP, _PANEL_GAP = 9.0, 12.0
 _LETTER = 6.0  # mean width of a character
 
@@ -41,8 +41,6 @@ class Axis:
         Quantity with its unit in brackets. For a y axis, the panel title usually gives it.
     step : float
         Between the ticks of a linear axis; 0: round numbers.
-    categories : tuple of str
-        Tick labels at 0, 1, 2, ... instead of numbers. They may have several lines.
     """
 
     low: float
@@ -50,7 +48,6 @@ class Axis:
     log: bool = False
     label: str = ""
     step: float = 0.0
-    categories: tuple[str, ...] = ()
 
     def position(self, values: ArrayLike) -> np.ndarray:
         """Return where values are on the axis, 0 at its low end and 1 at its high end."""
@@ -65,8 +62,6 @@ class Axis:
     def ticks(self, count: int) -> list[tuple[float, str]]:
         """Return values and texts of about `count` ticks."""
         low, high = self.low, self.high
-        if self.categories:
-            return list(enumerate(self.categories))
         if self.log and high / low > 5:
             steps = (1,) if high / low > 400 else (1, 3) if high / low > 30 else (1, 2, 5)
             first, last = math.floor(math.log10(low)), math.ceil(math.log10(high))
@@ -176,11 +171,6 @@ class Panel:
         )
 
     @property
-    def bottom(self) -> float:
-        """Margin for the ticks and the label of the x axis [px]."""
-        return _BOTTOM + LINE_HEIGHT * max((c.count("\n") for c in self.x.categories), default=0)
-
-    @property
     def tops(self) -> list[float]:
         """Upper edge of each plot [px]."""
         return list(accumulate((p.height + _PLOT_GAP for p in self.plots[:-1]), initial=_TOP))
@@ -193,7 +183,7 @@ class Panel:
     @property
     def height(self) -> float:
         """Height of the image [px]."""
-        return self.tops[-1] + self.plots[-1].height + self.bottom
+        return self.tops[-1] + self.plots[-1].height + BOTTOM
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -277,6 +267,38 @@ def single_panel(
     return Panel(title=title, x=x, plots=[plot], width=width)
 
 
+def scaled_panel(
+    title: str, curves: Sequence[Curve], width: float, height: float, margin: float = 0.1
+) -> Panel:
+    """Return a view along x [m] with one scale on both axes, at most `height` pixels high.
+
+    `margin` [m] is added to the extent of the curves.
+    """
+    points = np.hstack([np.stack([curve.x, curve.y]) for curve in curves])
+    low, high = np.nanmin(points, axis=1), np.nanmax(points, axis=1)
+    span = 1.1 * (high - low) + margin
+    length = width - _LEFT - _RIGHT
+    scale = max(span[0] / length, span[1] / height)
+    height = max(span[1] / scale, 160.0)
+    half = scale * np.array([length, height]) / 2
+    low, high = (low + high) / 2 - half, (low + high) / 2 + half
+    x = Axis(low=low[0], high=high[0], label="x [m]")
+    y = Axis(low=low[1], high=high[1])
+    return single_panel(title, curves, x, y, width=width, height=height)
+
+
+def paths(lines: Iterable[ArrayLike], **style) -> Curve:
+    """Return several lines (n, 2) as one curve with gaps."""
+    x, y = np.vstack([np.vstack([line, [np.nan, np.nan]]) for line in lines]).T
+    return Curve(x=x, y=y, **style)
+
+
+def circle(radius: float) -> np.ndarray:
+    """Return the points (n, 2) of a circle about the origin."""
+    angle = np.linspace(0, 2 * np.pi, 121)
+    return radius * np.column_stack([np.cos(angle), np.sin(angle)])
+
+
 def bars(
     x: np.ndarray, top: ArrayLike, width: float, label: str, colour: str, bottom: ArrayLike = 0.0
 ) -> Curve:
@@ -300,11 +322,6 @@ def without_jumps(phase: np.ndarray) -> np.ndarray:
 def frequency_axis(low: float, high: float) -> Axis:
     """Return a logarithmic x axis in Hz."""
     return Axis(low=low, high=high, log=True, label="Frequency [Hz]")
-
-
-def category_axis(names: Sequence[str], label: str = "") -> Axis:
-    """Return an axis with names at 0, 1, 2, ..."""
-    return Axis(low=-0.6, high=len(names) - 0.4, label=label, categories=tuple(names))
 
 
 def line_style(number: int) -> LineStyle:

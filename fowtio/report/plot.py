@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import io
 import re
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 from dataclasses import replace
 from html import escape
 from itertools import groupby
@@ -26,6 +26,7 @@ from matplotlib.ticker import FuncFormatter, Locator, NullLocator
 from fowtio.atomic import atomic_file, safe_name, write_file
 from fowtio.progress import log
 from fowtio.report.chart import (
+    BOTTOM,
     COLOURS,
     DASHED,
     FONT_SIZE,
@@ -240,9 +241,6 @@ def _draw_axes(ax: Axes, panel: Panel, plot: Plot) -> None:
         target.set_major_locator(ticks)
         target.set_major_formatter(FuncFormatter(ticks.text))
         target.set_minor_locator(NullLocator())
-    if panel.x.categories:
-        ax.xaxis.grid(False)
-        ax.set_xticks(range(len(panel.x.categories)), panel.x.categories)
     if plot is panel.plots[0]:
         ax.set_title(panel.title, x=-panel.left / panel.plot_width)
     if plot is panel.plots[-1]:
@@ -250,7 +248,7 @@ def _draw_axes(ax: Axes, panel: Panel, plot: Plot) -> None:
     else:
         ax.tick_params(labelbottom=False)
     ax.set_ylabel(plot.y.label)
-    ax.xaxis.set_label_coords(0.5, (13 - panel.bottom) / plot.height)
+    ax.xaxis.set_label_coords(0.5, (13 - BOTTOM) / plot.height)
     ax.yaxis.set_label_coords((12 - panel.left) / panel.plot_width, 0.5)
 
 
@@ -287,49 +285,3 @@ def _annotate(ax: Axes, panel: Panel, plot: Plot) -> None:
     if plot.note:
         corner = 1 - 3 / panel.plot_width, 1 - 12 / plot.height
         ax.text(*corner, plot.note, ha="right", transform=ax.transAxes)
-
-
-def grid(
-    rows: int,
-    columns: int,
-    *,
-    width: float = 11.0,
-    height: float = 1.9,
-    ratios: Sequence[float] = (1.0,),
-    gaps: Sequence[float] = (0.5,),
-    top: float = 0.55,
-    between: float = 0.65,
-) -> tuple[Figure, np.ndarray]:
-    """Return a figure and its axes, with margins in inches instead of a layout engine.
-
-    Parameters
-    ----------
-    width : float
-        Width of the figure [in].
-    height : float
-        Height of a row of ratio 1 [in].
-    ratios, gaps : sequence of float
-        Heights of the rows, and gaps below them [in]; both are repeated.
-    top, between : float
-        Margin at the top and gap between columns [in].
-
-    Returns
-    -------
-    axes : (rows, columns) array of Axes
-    """
-    left, right, bottom = 0.7, 0.22, 0.5
-    heights = [height * ratios[i % len(ratios)] for i in range(rows)]
-    below = [gaps[i % len(gaps)] for i in range(rows - 1)] + [bottom]
-    total = top + sum(heights) + sum(below)
-    figure = NotebookFigure(figsize=(width, total))
-    wide = (width - left - right - between * (columns - 1)) / columns
-    axes = np.empty((rows, columns), dtype=object)
-    y = total - top
-    for i in range(rows):
-        y -= heights[i]
-        for j in range(columns):
-            axes[i, j] = figure.add_axes(
-                ((left + j * (wide + between)) / width, y / total, wide / width, heights[i] / total)
-            )
-        y -= below[i]
-    return figure, axes

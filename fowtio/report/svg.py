@@ -17,7 +17,6 @@ from fowtio.report.chart import (
     GREY,
     GRID,
     INK,
-    LINE_HEIGHT,
     TITLE_SIZE,
     Axis,
     Chart,
@@ -39,7 +38,7 @@ _MARKERS = {  # relative path data from the centre, for width w, r = w / 2 and d
 
 
 def chart_html(chart: Chart) -> str:
-    """Return a chart for a page. One with categories or texts in a plot cannot be zoomed."""
+    """Return a chart for a page. One with texts in a plot cannot be zoomed."""
     labels = [curve.label for curve in chart.legend()]
     entries = "".join(
         f'<span><svg width="26" height="14">{_sample(curve, 2, 7)}</svg>'
@@ -54,7 +53,7 @@ def chart_html(chart: Chart) -> str:
         f"--columns: {chart.columns}; --printed: {printed}; "
         f"--narrowest: {0.86 * width:.0f}px; --widest: {max(560, 1.3 * width):.0f}px"
     )
-    static = any(p.x.categories or q.y.categories or q.texts for p in chart.panels for q in p.plots)
+    static = any(plot.texts for panel in chart.panels for plot in panel.plots)
     kind = "chart static" if static else "chart"
     return f'<div class="{kind}">{legend}<div class="panels" style="{fit}">{panels}</div></div>'
 
@@ -96,11 +95,10 @@ def _axes(panel: Panel, plot: Plot, top: float) -> str:
     lines, texts = [], []
     for value, text in panel.x.ticks(panel.tick_count):
         x = left + width * float(panel.x.position(value))
-        if not panel.x.categories:
-            lines.append(f"M{x:.1f} {top:g}l0 {plot.height:g}")
-        for k, line in enumerate(text.split("\n") if last else ()):
-            at, anchor = (panel.width, "end") if x > panel.width - 3 * len(line) else (x, "middle")
-            texts.append(_text(at, top + plot.height + 13 + k * LINE_HEIGHT, line, anchor))
+        lines.append(f"M{x:.1f} {top:g}l0 {plot.height:g}")
+        if last:
+            at, anchor = (panel.width, "end") if x > panel.width - 3 * len(text) else (x, "middle")
+            texts.append(_text(at, top + plot.height + 13, text, anchor))
     for value, text in plot.y.ticks(plot.tick_count):
         y = top + plot.height * (1 - float(plot.y.position(value)))
         lines.append(f"M{left:g} {y:.1f}l{width:g} 0")

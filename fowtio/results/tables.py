@@ -452,37 +452,6 @@ def mooring_tensions(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> Tab
     )
 
 
-def mooring_lines(assembly: Assembly) -> Table | None:
-    """Return the mooring lines of the deck; None without moorings."""
-    system = assembly.model.mooring
-    if system is None:
-        return None
-    ends = system.position[np.stack([system.end_a, system.end_b], axis=1)].reshape(-1, 6)
-    rows = np.column_stack(
-        [
-            system.length,
-            1e3 * system.diameter,
-            system.mass_per_length,
-            1e-6 * system.axial_stiffness,
-            ends,
-        ]
-    )
-    return Table(
-        name="mooring_lines",
-        title="Mooring lines",
-        columns=columns(
-            "Line",
-            "Length [m]",
-            "Diameter [mm]",
-            "Mass in air [kg/m]",
-            "EA [MN]",
-            *(f"{end} {axis} [m]" for end in ("End A", "End B") for axis in "xyz"),
-        ),
-        rows=tuple((str(n), *row) for n, row in zip(system.line_names, rows.tolist(), strict=True)),
-        note="Platform at zero offset.",
-    )
-
-
 def statistics_table(item: LoadCaseResult) -> Table:
     """Return the statistics of every channel, in turbulence also by cause."""
     found, peak_period = item.statistics, item.peak_period
@@ -529,22 +498,6 @@ def _std_by_cause(item: LoadCaseResult) -> list[np.ndarray]:
     variances = np.array([moments(part.T, item.omega, 0) for part in item.spectra_by_cause])
     total = variances.sum(axis=0)
     return list(item.statistics.std * np.sqrt(variances / np.where(total > 0, total, np.inf)))
-
-
-def matrices(assembly: Assembly, point: OperatingPoint) -> list[Table]:
-    """Return the matrices of the equation of motion, and the stiffness of every part."""
-    found = point.matrices
-    titles = {
-        "mass": "Mass without added mass",
-        "added_mass": "Added mass at infinite frequency",
-        "damping": "Damping without radiation and drag",
-        "stiffness": "Total stiffness",
-    }
-    totals = [
-        (t, getattr(found, key), f"Contents: {found.contents[key]}.") for key, t in titles.items()
-    ]
-    parts = [(f"Stiffness of {p.name}", p.stiffness, "") for p in found.parts if p.stiffness.any()]
-    return [_matrix(*item, point, assembly.label(point)) for item in (*totals, *parts)]
 
 
 def contributions(assembly: Assembly, point: OperatingPoint) -> Table:
@@ -628,20 +581,6 @@ def _period(omega: float) -> float | None:
 def _peak(period: float, omega: np.ndarray) -> float | None:
     """Return a peak period [s]; None for a spectrum that rises at the lowest frequency."""
     return float(period) if 2 * np.pi / period > 1.0001 * omega[0] else None
-
-
-def _matrix(title: str, values: np.ndarray, note: str, point: OperatingPoint, where: str) -> Table:
-    """Return a matrix, with values below 1e-12 of the largest in their row and column as zero."""
-    labels = [dof_label(d) for d in point.matrices.dofs]
-    size = np.sqrt(np.abs(values).max(axis=1))
-    values = np.where(np.abs(values) > 1e-12 * size[:, None] * size, values, 0.0)
-    return Table(
-        name=slug(f"{title}_{where}"),
-        title=f"{title}, {where}",
-        columns=(Column(name=""), *(Column(name=label, scientific=4) for label in labels)),
-        rows=tuple((label, *row) for label, row in zip(labels, values.tolist(), strict=True)),
-        note=f"{note} SI units: kg, m, rad, N.".strip(),
-    )
 
 
 def _contribution_columns() -> tuple[Column, ...]:

@@ -32,7 +32,7 @@ from fowtio.report.chart import (
     linear_axis,
     single_panel,
 )
-from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Section, Verbatim
+from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section, Verbatim
 from fowtio.report.drawing import Drawing
 from fowtio.report.serialise import to_json
 from fowtio.report.table import ROW, Table, columns
@@ -280,36 +280,6 @@ def _head_table(report: TowerReport) -> Table:
     )
 
 
-def _modal_table(modes: TowerModes, title: str) -> Table:
-    """Return modal mass, stiffness and coupling with the platform motions."""
-    shapes, rows = modes.shapes, []
-    for k, name in enumerate(shapes.names):
-        translation, rotation, sign = (0, 4, 1.0) if "_fa" in name else (1, 3, -1.0)
-        values = (
-            shapes.modal_mass[k],
-            shapes.modal_stiffness[k],
-            shapes.gravity_stiffness[k],
-            shapes.mass_coupling[translation, k],
-            shapes.mass_coupling[2, k],
-            sign * shapes.mass_coupling[rotation, k],
-            sign * shapes.gravity_coupling[rotation, k],
-        )
-        rows.append((_MODES[name][0], *(float(v) / 1e3 for v in values)))
-    return Table(
-        name="modal",
-        title=title,
-        columns=columns(
-            "Mode | Modal mass [t:.1f] | Elastic stiffness [kN/m] | Gravity stiffness [kN/m]",
-            "Mass coupling, translation [t:.1f] | Mass coupling, heave [t:.1f]",
-            "Mass coupling, rotation [t m:.0f] | Gravity coupling, rotation [kN/rad:.0f]",
-        ),
-        rows=tuple(rows),
-        note="The mode shapes are 1 at the tower top. The couplings refer to the platform "
-        "reference point: to surge and pitch for fore-aft modes, to sway and negative roll for "
-        "side-side modes.",
-    )
-
-
 def _rounded(coefficients: np.ndarray) -> list[float]:
     """Return coefficients with six decimals whose sum is 1, as ElastoDyn requires."""
     first = np.round(coefficients[:-1], 6)
@@ -410,8 +380,7 @@ def _modes_data(modes: TowerModes) -> dict[str, Any]:
 def tower_document(report: TowerReport) -> Document:
     """Return the modes of a tower, with the polynomials and the JSON data as attachments."""
     frequencies, head, data = _frequency_table(report), _head_table(report), _data(report)
-    modal = _modal_table(report.clamped, "Modal quantities of the clamped modes")
-    polynomials = _polynomial_table(report)
+    polynomials = _polynomials(report)
     texts = {"tower.json": to_json(Document(data=data))}
     for base, modes in (("clamped", report.clamped), ("floating", report.floating)):
         if modes is not None:
@@ -424,14 +393,13 @@ def tower_document(report: TowerReport) -> Document:
             kind="Natural modes of a tower",
             origin=f"Deck {report.path.name}",
             inputs=[file for file in report.files if file.is_file()],
-            cards=_cards(report),
             tables=[frequencies],
             command=f"fowtio modes {report.path.name} --tower -o results",
         ),
-        summary=[frequencies, head, modal, *_polynomials(report), Bullets("Notes", report.notes)],
+        summary=[frequencies, head, *polynomials, Bullets("Notes", report.notes)],
         sections=[
-            Section("Mode shapes", [Figures(["tower_modes"]), polynomials]),
-            Section("Mass and stiffness", [head, modal]),
+            Section("Mode shapes", [Figures(["tower_modes"]), *polynomials]),
+            Section("Mass of rotor and nacelle", [head]),
             Section("Assumptions and limits", [Bullets("", [*_LIMITS, *report.notes])]),
         ],
         drawings=lambda: [_shapes_drawing(report)],
@@ -442,35 +410,9 @@ def tower_document(report: TowerReport) -> Document:
     )
 
 
-def _cards(report: TowerReport) -> list[Card]:
-    shapes = (report.floating or report.clamped).shapes
-    return [
-        Card(label=_MODES[name][0].capitalize(), value=f"{hertz:.3f} Hz", note=_base(report))
-        for name, hertz in zip(shapes.names, shapes.frequency / (2 * np.pi), strict=True)
-    ]
-
-
-def _base(report: TowerReport) -> str:
-    return "on the floating platform" if report.floating else "clamped base"
-
-
-def _polynomial_table(report: TowerReport) -> Table:
-    fit = (report.floating or report.clamped).fit
-    return Table(
-        name="polynomials",
-        title=f"Mode-shape polynomials for ElastoDyn ({_base(report)})",
-        columns=columns("Mode | Input", *(f"x{p} [:.6f]" for p in "²³⁴⁵⁶"), "Error [%:.3f]"),
-        rows=tuple(
-            (*_MODES[name], *_rounded(row), 100 * float(residual))
-            for name, row, residual in zip(fit.names, fit.coefficients, fit.residual, strict=True)
-        ),
-        note="x is the fraction of the tower length. The error is the largest deviation from the "
-        "finite-element mode shape, relative to the largest deflection.",
-    )
-
-
 def _polynomials(report: TowerReport) -> list[Block]:
-    fit, base = (report.floating or report.clamped).fit, _base(report)
+    fit = (report.floating or report.clamped).fit
+    base = "on the floating platform" if report.floating else "clamped base"
     errors = ", ".join(
         f"{_MODES[n][0]} {100 * r:.3f} %" for n, r in zip(fit.names, fit.residual, strict=True)
     )

@@ -51,7 +51,6 @@ from fowtio.validation.replay.responses import (
 )
 from fowtio.validation.replay.transfer import EXCITED, TransferModel, slowest_period, transfer_model
 from fowtio.validation.results import (
-    HISTOGRAM_EDGES,
     MEAN,
     NAN,
     SPECTRA,
@@ -330,7 +329,6 @@ def _compare(
         figures["interval_in_records"] = figures["interval"] * np.sqrt(fraction * (2 - fraction))
         one_by_one = [channel_errors(a, b, datum) for a, b in zip(replay.each, each, strict=True)]
         figures["in_each_record"] = list(zip(*one_by_one, strict=True))
-    widths = [2 * z * f for f, z in model.resonances if model.band[0] < f < model.band[1]]
     top = np.inf if replay.each else THRUST_TOP / model.time_scale
     seen = seen_by_record(model.frequency, records.duration)
     rotor_wind = np.where(model.frequency < top, model.wind, 0.0)
@@ -339,10 +337,8 @@ def _compare(
         estimate=spectra,
         replay=replay,
         predicted_spectrum=model.through_window(model.predicted_spectrum),
-        histograms=_histograms(records),
         histories=histories,
         band=_band(model),
-        narrowest=float(min(widths, default=NAN)),
         wave_error=_input_error(model, records, records.waves, model.waves.sum(axis=0)),
         wind_error=_input_error(model, records, records.wind, model.hub_wind * seen),
         rotor_wind_error=_input_error(model, records, replay.rotor_wind, rotor_wind * seen),
@@ -609,14 +605,6 @@ def _with_phases(
 
 def _mean_correlation(series, reference) -> np.ndarray:
     return np.mean([correlation(a, b) for a, b in zip(series, reference, strict=True)], axis=0)
-
-
-def _histograms(records: Records) -> np.ndarray:
-    """Densities (b, c) of the deviations from the mean, in standard deviations."""
-    pooled = np.concatenate(
-        [(y - y.mean(axis=0)) / y.std(axis=0) for y in records.cut(records.channels)]
-    )
-    return np.stack([np.histogram(c, HISTOGRAM_EDGES, density=True)[0] for c in pooled.T], axis=1)
 
 
 def _input_error(

@@ -1,4 +1,4 @@
-"""Figures of comparisons with time series: RAOs, spectra, histories, distributions, decay tests."""
+"""Figures of comparisons with time series: RAOs, spectra, histories, decay tests."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
 import numpy as np
-from scipy.stats import chi2, norm
+from scipy.stats import chi2
 
 from fowtio.report.chart import (
     AMBER,
@@ -36,7 +36,6 @@ from fowtio.validation.criteria import NOT_EVALUATED, RAO, Check
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.replay.responses import ModelRaos
 from fowtio.validation.results import (
-    HISTOGRAM_EDGES,
     WAVES,
     ChannelComparison,
     SpectralValidation,
@@ -69,7 +68,6 @@ def drawings(
         shown = _present(comparison, (*MOTIONS, TOWER[0])) or [comparison.channels[0].name]
         closed_loop = _present(comparison, ROTOR) if comparison.in_operation else []
         yield _history_figure(comparison, [*shown, *closed_loop])
-        yield _distribution_figure(comparison, shown)
     if decays:
         yield _decay_figure(decays)
 
@@ -336,27 +334,6 @@ def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Dra
     )
     chart = _panels(comparison, names, panel)
     return _drawing(comparison, "histories", "Time histories", caption, chart)
-
-
-def _distribution_figure(comparison: SpectralValidation, names: Sequence[str]) -> Drawing:
-    """Distributions of the reference beside the normal one."""
-    x = Axis(low=-4.5, high=4.5, label="Deviation / σ")
-    edges, line = np.repeat(HISTOGRAM_EDGES, 2)[1:-1], np.linspace(-4.5, 4.5, 91)
-
-    def panel(k: int, unit: str, factor: float) -> Panel:
-        channel = comparison.channels[k]
-        density = np.repeat(comparison.histograms[:, k], 2)
-        curves = [
-            Curve(x=edges, y=density, low=0 * density, label="reference", colour=GREY),
-            Curve(x=line, y=norm.pdf(line), label="normal", colour=INK, width=1.0),
-        ]
-        note = f"kurtosis {channel.excess_kurtosis:+.2f}".replace("-", "−")
-        plot = Plot(curves=curves, y=linear_axis([0, 0.45, density.max()]), height=90, note=note)
-        return Panel(title=panel_label(channel.name), x=x, plots=[plot], width=HALF / 2)
-
-    caption = f"Load case {comparison.title}: densities of all records, and excess kurtosis."
-    chart = _panels(comparison, names, panel)
-    return _drawing(comparison, "distributions", "Distributions", caption, chart)
 
 
 def _decay_figure(decays: Sequence[DecayComparison]) -> Drawing:

@@ -183,7 +183,7 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         ),
         *(_case_section(study, comparison) for comparison in comparisons),
         Section("Decay tests", (tables.decay_table(decays), Figures(group="decays"))),
-        Section("Method", (Bullets("", METHOD), settings), fold=[tables.settings(comparisons)]),
+        Section("Method", (Bullets("", METHOD), settings)),
         Section("Review", [_SIGNATURES]),
     ]
 
@@ -212,7 +212,7 @@ def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path
     return [
         *sheets,
         ("Decay tests", [tables.decay_table(study.decays)]),
-        ("Settings", [tables.settings(study.comparisons), versions()]),
+        ("Versions", [versions()]),
         ("Files", [input_table(inputs)]),
     ]
 

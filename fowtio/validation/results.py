@@ -19,7 +19,6 @@ from model.describe import brief_repr, internal, quantity, reported
 from model.timeseries.estimation import Estimate
 
 WAVES, SPECTRA, STATISTICS, MEAN, TABLE = "waves", "spectra", "statistics", "mean", "table"
-HISTOGRAM_EDGES = np.linspace(-5, 5, 51)  # standard deviations
 NAN = float("nan")
 _UNIT = "unit of the channel"
 
@@ -339,12 +338,8 @@ class SpectralValidation(Validation):
         Spectra of the reference.
     replay : Replay
         Those of the model, on the same frequencies.
-    histograms : (b, c) array
-        Densities of the reference over HISTOGRAM_EDGES.
     band : (float, float)
         Range of the RAO or spectrum errors [Hz].
-    narrowest : float
-        Smallest half-power width of a resonance [Hz].
     wave_error, wind_error, rotor_wind_error : float
         Errors of the standard deviation of the load case's waves, wind at the hub and wind over the
         rotor.
@@ -353,10 +348,8 @@ class SpectralValidation(Validation):
     predicted_spectrum: np.ndarray
     estimate: Estimate
     replay: Replay
-    histograms: np.ndarray
     histories: Histories
     band: tuple[float, float]
-    narrowest: float
     wave_error: float
     wind_error: float
     rotor_wind_error: float

@@ -71,6 +71,10 @@ METHOD = (
         " synthesised record; those of tabulated reference spectra by Dirlik's method."
     ),
     (
+        "Spectra are estimated by Welch's method, with a Hann window and half overlap. A peak that"
+        " is narrower than the window is lowered in model and reference alike."
+    ),
+    (
         "The RAO or spectrum error is √(Σ(a − a_ref)²/Σ a_ref²) of the response amplitudes a. The"
         " RAOs of model and reference are estimated in the same way and in the same waves. Their"
         " uncertainty follows from the coherence of the channel and its unknown initial state."

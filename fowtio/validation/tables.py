@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from operator import attrgetter
-from pathlib import Path
 from textwrap import shorten
 from typing import Any
 
@@ -29,7 +28,6 @@ from fowtio.validation.results import (
     Validation,
     verdict_of,
 )
-from model.timeseries.errors import BANDS
 
 Cells = Mapping[str, Callable[[Any], Any]]  # heading of a column, and its cell for an item
 _COUNTED = "The initial transient of the replay, at least one surge period, is omitted."
@@ -148,79 +146,10 @@ def _statistics(comparison: Validation, stage: str, note: str) -> Table:
 
 def details(comparison: Validation) -> list[Table | None]:
     """Return the tables that explain errors, but do not enter the verdict."""
-    found = [None if comparison.kind in (MEAN, TABLE) else _predicted_loads(comparison)]
-    if isinstance(comparison, SpectralValidation):
-        found += [_variants(comparison), _each_record(comparison), _bands(comparison)]
-        found += [_raos(comparison)] if comparison.kind == WAVES else []
-    return [*found, _mapping(comparison)]
-
-
-def _varying(comparison: Validation) -> list[ChannelComparison]:
-    small = {c.channel for c in comparison.checks if c.negligible and c.quantity == "std"}
-    return [c for c in comparison.channels if c.name not in small]
-
-
-def _variants(comparison: SpectralValidation) -> Table:
-    cells = {
-        "Channel": _CHANNEL["Channel"],
-        "σ error [%]": _percent("std_error"),
-        "hub wind [%]": _percent("std_error_hub_wind"),
-        "same waves [%]": _percent("std_error_same_waves"),
-        "quadratic drag [%]": _percent("std_error_quadratic_drag"),
-        "and memory [%]": _percent("std_error_memory"),
-        "scatter of seeds [%:.1f]": _percent("scatter"),
-        "extreme, model [:.3f]": _displayed("extreme"),
-        "extreme, reference [:.3f]": _displayed("extreme_reference"),
-        "Unit": _CHANNEL["Unit"],
-    }
-    note = (
-        "Hub wind: the turbulence is scaled to the recorded spectrum at the hub. Same waves: the"
-        " model is driven by the recorded time series. Quadratic drag: in addition, drag is not"
-        " linearised. And memory: in addition, HydroDyn's radiation kernel is used. The extreme is"
-        " the maximum deviation from the mean in a record."
-    )
-    heading = f"Load case {comparison.title}: variants of the replay"
-    return table_of("validation_variants", heading, _varying(comparison), cells, note)
-
-
-def _raos(comparison: SpectralValidation) -> Table:
-    cells = {
-        "Channel": _CHANNEL["Channel"],
-        "RAO error [%]": _percent("rao_error"),
-        "quadratic drag [%]": _percent("rao_error_quadratic_drag"),
-        "and memory [%]": _percent("rao_error_memory"),
-        "smoothed [%]": _percent("rao_error_smoothed"),
-        "peak [Hz]": lambda c: c.peak_frequency,
-        "peak shift [%]": _percent("peak_frequency_error"),
-        "peak height [%:.1f]": _percent("peak_error"),
-        "coherence [:.2f]": lambda c: c.coherence_mean,
-    }
-    note = (
-        "Smoothed: the RAO of the model is only smoothed with the window, and not estimated in the"
-        " recorded waves. This error includes the scatter of the estimate."
-    )
-    heading = f"Load case {comparison.title}: variants of the RAOs"
-    return table_of("validation_rao_variants", heading, _varying(comparison), cells, note)
-
-
-def _each_record(comparison: Validation) -> Table | None:
-    """Errors in each of several records of a turbine in operation."""
-    count = len(comparison.channels[0].in_each_record)
-    if count < 2:
-        return None
-
-    def error(k: int, field: str) -> Callable[[Any], float | None]:
-        return lambda c: _in_percent(getattr(c.in_each_record[k], field))
-
-    names = [Path(file).stem for file in comparison.files]
-    cells = {
-        "Channel": _CHANNEL["Channel"],
-        **{f"σ, {name} [%]": error(k, "std_error") for k, name in enumerate(names)},
-        **{f"DEL, {name} [%]": error(k, "equivalent_error") for k, name in enumerate(names)},
-        **{f"mean, {name} [%]": error(k, "mean_error") for k, name in enumerate(names)},
-    }
-    heading = f"Load case {comparison.title}: replay of each record"
-    return table_of("validation_each", heading, _varying(comparison), cells, _COUNTED)
+    return [
+        None if comparison.kind in (MEAN, TABLE) else _predicted_loads(comparison),
+        _mapping(comparison),
+    ]
 
 
 def _predicted_loads(comparison: Validation) -> Table:
@@ -234,32 +163,6 @@ def _predicted_loads(comparison: Validation) -> Table:
     )
     heading = f"Load case {comparison.title}: predicted DELs and maxima"
     return table_of("validation_prediction_loads", heading, comparison.channels, cells, note)
-
-
-def _bands(comparison: SpectralValidation) -> Table:
-    """Return the errors by frequency band."""
-
-    def band_error(k: int) -> Callable[[Any], float | None]:
-        return lambda c: _in_percent(c.rao_error_bands[k])
-
-    cells = {
-        "Channel": _CHANNEL["Channel"],
-        "All, {:.3g} to {:.3g} Hz [%]".format(*comparison.band): _percent("rao_error"),
-        **{
-            f"{low:.3g} to {high:.3g} Hz [%]": band_error(k)
-            for k, (low, high) in enumerate(np.divide(BANDS, comparison.time_scale))
-        },
-        "logarithmic [%:.1f]": _percent("log_error"),
-        "peak lowered by the window [%:.1f]": _percent("peak_leakage"),
-        "correlation, phases of the reference [:.3f]": lambda c: c.correlation,
-        "correlation, same waves [:.3f]": lambda c: c.correlation_same_waves,
-    }
-    note = (
-        "Amplitude errors weighted by the energy of the reference; logarithmic: root mean square of"
-        " ln(model/reference), weighted by coherence."
-    )
-    heading = f"Load case {comparison.title}: errors by band"
-    return table_of("bands", heading, _varying(comparison), cells, note)
 
 
 def decay_table(decays: Sequence[DecayComparison]) -> Table | None:
@@ -344,35 +247,6 @@ def _mapping(comparison: Validation) -> Table:
         note += f" Channels of the model that the files do not have: {missing}."
     heading = f"Load case {comparison.title}: channels"
     return table_of("mapping", heading, origins, cells, note)
-
-
-def settings(comparisons: Sequence[Validation]) -> Table:
-    """Return how the spectra were estimated, and how the inputs of the load case compare."""
-
-    def estimated(value: Callable[[Any], float | None]) -> Callable[[Any], float | None]:
-        return lambda v: value(v) if isinstance(v, SpectralValidation) else None
-
-    cells = {
-        "Case": lambda v: v.title,
-        "Records [:.0f]": lambda v: float(len(v.files)),
-        "Length each [s:.0f]": lambda v: v.duration,
-        "Discarded [s:.0f]": lambda v: v.reference.discard,
-        "Step [s:.3f]": lambda v: v.step,
-        "Segments [s:.0f]": estimated(lambda v: v.estimate.segment),
-        "Independent averages [:.1f]": estimated(lambda v: v.estimate.averages),
-        "Degrees of freedom [:.0f]": estimated(lambda v: v.estimate.degrees_of_freedom),
-        "Width of the window [Hz:.5f]": estimated(lambda v: 1.44 / v.estimate.segment),
-        "Narrowest peak [Hz:.5f]": estimated(lambda v: v.narrowest),
-        "σ of waves, model over records [%:.1f]": estimated(_percent("wave_error")),
-        "σ of hub wind, model over records [%:.1f]": estimated(_percent("wind_error")),
-        "σ of rotor wind, model over records [%:.1f]": estimated(_percent("rotor_wind_error")),
-    }
-    note = (
-        "Welch's method, Hann window, half overlap; widths at half power. A peak narrower than the"
-        " window is lowered in model and reference alike, since both are smoothed with the same"
-        " window."
-    )
-    return table_of("settings", "Estimation of the spectra", comparisons, cells, note)
 
 
 def spectra_numbers(comparison: SpectralValidation) -> Numbers:

@@ -22,7 +22,6 @@ from scipy.special import kolmogorov, ndtr, ndtri
 
 from model.conventions import freeze
 from model.metocean.binned_fit import (
-    Classes,
     VariableForm,
     checked_values,
     constant_fit,
@@ -76,18 +75,11 @@ class Goodness:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class FittedVariable:
-    """One fitted variable.
-
-    Attributes
-    ----------
-    classes : Classes, optional
-        Of a conditional variable.
-    """
+    """One fitted variable."""
 
     variable: Variable
     form: VariableForm
     goodness: Goodness
-    classes: Classes | None
     method: str
 
 
@@ -202,7 +194,7 @@ def fit_variable(
         If values are outside the range of the distribution or do not vary.
     """
     x = checked_values(form.name, x)
-    classes, condition = None, None
+    condition = None
     start: dict[str, tuple[float, ...]]
     if form.given is None or given is None:
         start = {p: (value,) for p, value in constant_fit(form, x, method).items()}
@@ -218,7 +210,6 @@ def fit_variable(
         variable=variable,
         form=form,
         goodness=_goodness(variable, x, condition, likelihood.free),
-        classes=classes,
         method=method,
     )
 

@@ -130,7 +130,7 @@ def test_run_checks_a_cable_against_its_limits(deck, cli, tmp_path):
     messages = " ".join(alert["message"] for alert in data["alerts"] if alert["code"] == "cable")
     assert "below CableRadius" in messages
     assert "CableTension" not in messages
-    assert '<figure id="cables"' in (tmp_path / "out/report.html").read_text(encoding="utf-8")
+    assert "Min bend radius" in (tmp_path / "out/report.html").read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize(

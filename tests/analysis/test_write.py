@@ -373,7 +373,7 @@ class TestWorkbook:
             "RAO operating",
             "Spectra operating",
         }
-        wanted |= {"RAO storm", "Spectra storm", "Matrices", "Contributions", "Notes"}
+        wanted |= {"RAO storm", "Spectra storm", "Contributions", "Notes"}
         assert wanted <= set(book.sheetnames)
 
     def test_transfer_functions_round_trip(self, book, loads):
@@ -449,7 +449,7 @@ class TestWorkbook:
 class TestFigures:
     def test_every_picture_shows_something(self, folder):
         found = sorted((folder / "figures").glob("*.png"))
-        assert len(found) >= 10
+        assert len(found) >= 8
         for path in found:
             image = Image.open(path)
             assert round(image.info["dpi"][0]) == 150, path.name
@@ -471,8 +471,8 @@ class TestFigures:
 
     def test_wanted_figures(self, folder):
         names = {p.stem for p in (folder / "figures").glob("*.png")}
-        wanted = ["rao_period", "rao_motions", "rao_loads", "rao_wind", "hull", "moorings"]
-        for part in [*wanted, "spectra_storm", "spectra_operating", "mooring_curve"]:
+        wanted = ["rao_period", "rao_motions", "rao_loads", "rao_wind", "system", "coefficients"]
+        for part in [*wanted, "spectra_storm", "spectra_operating"]:
             assert part in names
 
     def test_no_global_state(self, folder):
@@ -563,12 +563,13 @@ def test_report_in_a_browser(folder, loads, tmp_path):
     const menu = document.querySelector(".tools select");
     menu.value = "rad/s";
     menu.dispatchEvent(new window.Event("change"));
-    const axis = document.querySelector("svg.panel .axes text:last-child").textContent;
-    return { fits, values: read(), axis };
+    const texts = document.querySelector("svg.panel").querySelectorAll(".axes text");
+    return { fits, values: read(), labels: [...texts].map((text) => text.textContent) };
     """.replace("readPanel", "window.readPanel")
     for found in looked_at(folder / "report.html", FITS + script, tmp_path).values():
         assert found["fits"] == {"page": True, "wide": []}
-        assert found["axis"] == "Frequency [rad/s]"
+        assert "Frequency [rad/s]" in found["labels"]
+        assert "Period [s]" not in found["labels"]
         for item, values in zip(loads, found["values"], strict=True):
             period = 2 * np.pi / item.response.excitation.omega[::-1]
             surge = np.abs(item.channels.to_wave[0][::-1, item.channels.index("PtfmSurge")])

@@ -93,7 +93,7 @@ def test_printed_and_written(cli, tmp_path, oc4_folder):
     assert "The rotor-nacelle assembly is a rigid body." in page
     for line in (tmp_path / "out" / "polynomials_floating.dat").read_text().splitlines():
         if "Sh(" in line:
-            assert f">{line.split()[0].replace('-', '−')}<" in page
+            assert line in page
     assert (
         json.loads((tmp_path / "out" / "tower.json").read_text())["clamped"]["modes"][0]["name"]
         == "tower_fa1"

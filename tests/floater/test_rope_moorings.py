@@ -133,4 +133,3 @@ def test_a_taut_design_is_priced_and_analysed_as_its_exported_study(tmp_path):
     assert account["Mooring lines (polyester)"].quantity == pytest.approx(mass)
     assert "Anchors (suction pile)" in account
     assert design.value("line_slack") < 1
-    assert design.line_shapes("storm").shape[0] == 3

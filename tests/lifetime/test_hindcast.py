@@ -52,7 +52,6 @@ def test_the_long_term_level_of_equal_gaussian_rows_is_that_of_rice():
     tails = Tails(np.repeat([storm, calm], counts, axis=0), 3600.0, np.repeat([4, 1], counts))
     expected = 5 + 2 * np.sqrt(2 * np.log(0.1 * 25 * 8766 * 3600))
     assert tails.level(50.0) == pytest.approx(expected)
-    assert tails.return_period(expected) == pytest.approx(50, rel=1e-4)
 
 
 def test_the_contour_lies_beyond_a_short_record():
@@ -124,7 +123,6 @@ def test_the_damage_and_the_extremes_belong_to_the_rows_that_cause_them(evaluate
     book = openpyxl.load_workbook(Path(evaluated["handover"]["study"]).with_name("loads.xlsx"))
     damage = np.array([row[-1] for row in book["Load cases"].values if str(row[0])[:4] == "2021"])
     assert by_month["classes"][-1] == [2021, 11]
-    assert ("2021", 11) in [row[:2] for row in book["Damage by time"].values]
     assert by_month["damage"]["Tower base"] == pytest.approx(damage / damage.sum())
     acceleration = found["extremes"]["NcIMUTAxys"]
     assert acceleration["load_case"] in ("2021-05-16T0000", "2021-11-12T0000")  # the highest seas

@@ -23,7 +23,7 @@ from fowtio.lifetime.fatigue.governing import merged_alerts
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study
-from fowtio.lifetime.fatigue.tables import design_table, tower_table, verdict_table
+from fowtio.lifetime.fatigue.tables import design_table, verdict_table
 from fowtio.lifetime.load_cases import conditions_label, dominant_sea, total_height
 from fowtio.lifetime.load_table import Failure, load_table
 from fowtio.report.folder import write_document
@@ -194,7 +194,6 @@ def test_a_life_below_the_design_life_fails(linear, study):
         assert verdict_table(found.checks).column("Verdict")[0].split()[1] == verdict
         assert "Load case op12 (12.0 m/s, Hs 2.10 m, Tp 9.0 s) causes 100 %" in tower.reason
         assert [line.factor for line in lines] == [found.settings.mooring_factor] * 3
-        assert tower_table(found).column("Verdict")[found.worst] == verdict
 
 
 def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(linear, study):
@@ -252,7 +251,6 @@ def test_no_verdict_ignores_a_failed_load_case(study):
         found = replace(wrong, settings=settings)
         assert found.checks[0].verdict.title == f"Tower base: {word}"
         assert "1 load case, with a probability of 0.0684 %" in found.checks[0].reason
-        assert "pass" not in tower_table(found).column("Verdict")
 
 
 def test_a_pass_must_not_depend_on_missing_hours(study):

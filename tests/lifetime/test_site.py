@@ -131,15 +131,7 @@ def test_a_record_is_fitted_reported_and_kept(record, tmp_path):
     kept = load_site(out / "record.site")
     assert kept.depth == 370
     names = {p.name for p in out.rglob("*")}
-    assert {
-        "contour.html",
-        "contour.xlsx",
-        "isolines_plan.png",
-        "isolines_panels.svg",
-        "contour_surface.png",
-        "fit_qq.png",
-        "fit_marginals.png",
-    } <= names
+    assert {"contour.html", "contour.xlsx", "isolines_plan.png", "fit_qq.png"} <= names
     text = (out / "contour.html").read_text()
     assert "<svg" in text
     assert "src=" not in text  # nothing outside the file

@@ -13,7 +13,6 @@ import pytest
 from openpyxl import load_workbook
 
 from fowtio.optimisation import tables
-from fowtio.optimisation.figures import shown_range
 from fowtio.optimisation.report import optimisation_document
 from fowtio.optimisation.run import optimise_study
 from fowtio.optimisation.sensitivity import findings_of
@@ -102,51 +101,31 @@ def test_report_workbook_and_figures_appear(result, findings, tmp_path):
     ).files
     assert all(f.is_file() and f.stat().st_size > 0 for f in files)
     stems = {f.stem for f in files if f.suffix == ".png"}
-    for stage in result.stages:
-        assert {f"evolution_{stage}", f"variables_{stage}"} <= stems
-    assert {
-        "pareto_pareto",
-        "parallel_pareto",
-        "sensitivity_ultimate",
-        "sensitivity_fatigue",
-        "hulls",
-        "lines",
-        "cost",
-    } <= stems
+    assert stems == {"pareto_pareto", "hulls", *(f"evolution_{stage}" for stage in result.stages)}
     text = unescape(next(f for f in files if f.suffix == ".html").read_text(encoding="utf-8"))
     for sentence in assumptions(result):
         assert sentence in text
     for stem in stems:
         assert f'id="{stem}"' in text, f"{stem} is drawn but not in the report"
     book = load_workbook(next(f for f in files if f.suffix == ".xlsx"))
-    assert book.sheetnames == [
-        "Optima",
-        "Stage ultimate",
-        "Stage pareto",
-        "Stage fatigue",
-        "Sensitivities",
-        "Cost",
-    ]
+    assert book.sheetnames == ["Optima", "Stage ultimate", "Stage pareto", "Stage fatigue", "Cost"]
 
 
-def test_optimum_table_holds_the_archive(result, findings):
+def test_optima_table_holds_the_archive(result, findings):
+    table = tables.optima_table(result, findings)
+    assert table.column("Cost")[0] == result.reference_values["cost"]
     for name in ("ultimate", "fatigue"):
-        stage, table = result.stages[name], tables.optimum_table(result, findings, name)
-        rows = {row[0]: row for row in table.rows}
+        stage = result.stages[name]
+        row = table.column("Design").index(f"{name}, optimum")
         for k, d in enumerate(DIMENSIONS):
-            assert rows[tables.DIMENSION_LABELS[d]][2] == stage.archive.designs[stage.best, k]
-        said = tables.labels(stage.archive.names)
-        for n in stage.archive.names:
-            row = rows[said[n]]
-            assert row[2] == stage.archive.value(n, stage.best)
-            base = result.reference_values[n]
-            assert row[3] == base
-            # the same arithmetic on the same numbers: rounding alone
-            assert row[4] == pytest.approx(100 * (row[2] - base) / base, rel=1e-9, abs=1e-9)
+            assert table.column(tables.DIMENSION_LABELS[d])[row] == stage.optimum[k]
+        # The design is built again for the report, so only rounding differs.
+        cost = stage.archive.value("cost", stage.best)
+        assert table.column("Cost")[row] == pytest.approx(cost, rel=1e-9)
 
 
 def test_downhill_stands_beside_the_search(result, findings):
-    """With another best design than the search's, both columns show theirs."""
+    """With another best design than the search's, the JSON document has both."""
     stage = result.stages["ultimate"]
     other = next(int(r) for r in np.flatnonzero(stage.archive.feasible) if r != stage.best)
     changed = replace(
@@ -154,10 +133,9 @@ def test_downhill_stands_beside_the_search(result, findings):
         study=replace(result.study, polish=True),
         stages=result.stages | {"ultimate": replace(stage, best=other)},
     )
-    table = tables.optimum_table(changed, findings, "ultimate")
-    row = next(r for r in table.rows if r[0] == "Cost")
-    assert row[2] == stage.archive.value("cost", stage.found)
-    assert row[3] == stage.archive.value("cost", other)
+    data = plain(optimisation_document(changed, findings))["stages"]["ultimate"]
+    for design, row in ((data["search_best"], stage.found), (data["optimum"], other)):
+        assert [design[d] for d in DIMENSIONS] == stage.archive.designs[row].tolist()
 
 
 def test_gap_of_a_search_that_stopped_early(result):
@@ -280,16 +258,6 @@ def test_sensitivity_statement_names_what_hardly_matters(result, findings):
         )
 
 
-def test_far_values_do_not_flatten_the_figure():
-    near = np.linspace(-1.0, 2.0, 29)
-    low, high = shown_range(near)
-    assert low < -1.0
-    assert 2.0 < high < 3.0
-    low, high = shown_range(np.append(near, 195.0))
-    assert low < -1.0
-    assert 2.0 < high < 195.0
-
-
 def test_slack_is_line_over_straight_distance(result):
     """By hand for a hull: fairlead at radius + plate radius, on top of the plate of 6 m."""
     design = np.array([[14.0, 44.5, 24.5, 730.0, 730.0]])
@@ -352,15 +320,7 @@ def test_every_design_of_a_small_space(grid_result, tmp_path, capsys):
         optimisation_document(grid_result, findings), tmp_path / "out", images=True
     ).files
     stems = {f.stem for f in files if f.suffix == ".png"}
-    assert stems == {
-        "evolution_search",
-        "variables_search",
-        "sensitivity_search",
-        "sensitivity_only",
-        "hulls",
-        "lines",
-        "cost",
-    }
+    assert stems == {"evolution_search", "hulls"}
     out = plain(optimisation_document(grid_result, findings))
     only = grid_result.stages["only"]
     assert out["stages"]["only"]["evaluations"] == 12
@@ -411,7 +371,7 @@ def test_two_objectives_alone_without_picks(tmp_path):
     files = write_document(
         optimisation_document(result, findings_of(result)), tmp_path / "out", images=True
     ).files
-    assert {"pareto_pareto", "parallel_pareto"} <= {f.stem for f in files}
+    assert "pareto_pareto" in {f.stem for f in files}
     table = tables.front_table(result, "pareto", picked=True)
     assert 1 <= len(table.rows) <= 5
     assert "f1" not in [c.name for c in table.columns]

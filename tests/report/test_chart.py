@@ -14,7 +14,6 @@ from fowtio.report.chart import (
     Panel,
     Plot,
     bars,
-    category_axis,
     frequency_axis,
     single_panel,
 )
@@ -68,9 +67,9 @@ def test_both_renderers_draw_a_point_at_the_same_position(marker, log):
 def test_names_from_input_files_are_drawn_literally(tmp_path):
     name = r"<b>$\unknown$ & 5"
     drawn = bars(np.arange(3), [1, 2, 3], 0.5, name, BLUE)
-    chart = Chart(panels=[single_panel(name, [drawn], category_axis([name] * 3))])
+    chart = Chart(panels=[single_panel(name, [drawn], name)])
     texts = [text.text for text in ElementTree.fromstring(chart_svg(chart)).iter(f"{SVG}text")]
-    assert texts.count(name) == 5  # title, legend and three ticks
+    assert texts.count(name) == 3  # title, legend and axis
     save_figure(chart, tmp_path / "a.png")  # matplotlib would reject the name as a formula
 
 

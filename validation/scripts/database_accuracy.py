@@ -26,8 +26,8 @@ from fowtio.floater.bem.family import (
     reduced,
     solve_size,
 )
-from fowtio.floater.bem.report import COEFFICIENT_TITLES
 from fowtio.floater.bem.solver import green_function
+from fowtio.floater.coefficient_drawing import COEFFICIENT_TITLES
 from fowtio.floater.turbine import ten_megawatt, ten_megawatt_floater
 from fowtio.parallel import workers
 from fowtio.report.chart import COLOURS, HALF, INK, Chart, Curve, single_panel

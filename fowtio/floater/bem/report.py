@@ -17,24 +17,20 @@ from fowtio.floater.bem.family import DatabasePlan, solve_plan
 from fowtio.floater.bem.mesh import whole
 from fowtio.floater.bem.shapes import closed_form, hull_meshes
 from fowtio.floater.bem.solution import BemSolution, solve_hull
+from fowtio.floater.coefficient_drawing import coefficient_drawing
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
 from fowtio.progress import log
-from fowtio.report.chart import INK, Chart, Curve, linear_axis, single_panel
+from fowtio.report.chart import INK
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section, Verbatim
 from fowtio.report.drawing import Drawing
 from fowtio.report.plot import HULL, view_axes
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from fowtio.study.hull import HullFile, read_hull
-from model.hydro.coefficients import HydroCoefficients, excitation_at
+from model.hydro.coefficients import HydroCoefficients
 
-COEFFICIENT_TITLES = {  # of surge, heave and pitch, in 10⁶ SI units
-    "added_mass": ("A11 [10³ t]", "A33 [10³ t]", "A55 [10³ t m²]"),
-    "damping": ("B11 [MN s/m]", "B33 [MN s/m]", "B55 [MN m s]"),
-    "excitation": ("|X1| [MN/m]", "|X3| [MN/m]", "|X5| [MN m/m]"),
-}
 _MESH_CHANGE = {  # quantity, and unit of 10³ SI units
     "A11": ("Surge added mass", "t"),
     "A33": ("Heave added mass", "t"),
@@ -98,10 +94,10 @@ def _document(solution: BemSolution, reference: HydroCoefficients | None) -> Doc
         summary=[hydrostatics, convergence, checks, compared],
         sections=[
             Section("Panel mesh", [Figures(["mesh"]), convergence, checks]),
-            Section("Coefficients", [Figures(["coefficients"]), compared]),
+            Section("Coefficients", [Figures(group="hull"), compared]),
             Section("Assumptions and limits", [Bullets("", _limits(solution))]),
         ],
-        drawings=lambda: [_mesh_drawing(hull), _coefficient_drawing(hydro, reference)],
+        drawings=lambda: [_mesh_drawing(hull), coefficient_drawing(hydro, reference)],
         attachments={"coefficients": lambda path: write_hull_hydro(solution, path.parent)},
         data=_data(solution) | ({"comparison": differences} if differences else {}),
     )
@@ -230,46 +226,6 @@ def _limits(solution: BemSolution) -> list[str]:
         f"{'fixed' if bem['gyration'] is None else 'freely floating'} hull, by the far-field "
         "method; HydroDyn uses them with NewmanApp 8. No quadratic transfer function is computed.",
     ]
-
-
-def _coefficient_drawing(hydro: HydroCoefficients, reference: HydroCoefficients | None) -> Drawing:
-    """Draw the coefficients of surge, heave and pitch, and those of a reference."""
-    assert hydro.heading is not None  # `solve_hull` computes the excitation
-    heading = hydro.heading[np.abs(hydro.heading).argmin()]
-    solved = _coefficients(hydro, heading)
-    given = {} if reference is None else _coefficients(reference, heading)
-    panels = []
-    for title, values in solved.items():
-        curves = [Curve(x=hydro.omega, y=values, label="fowtio", marker="circle", width=3)]
-        if reference is not None and title in given:
-            shown = reference.omega <= hydro.omega[-1]
-            x, y = reference.omega[shown], given[title][shown]
-            curves.insert(0, Curve(x=x, y=y, label="reference", colour=INK, width=1.2))
-        axis = linear_axis(np.concatenate([curve.y for curve in curves]), zero=False)
-        panels.append(single_panel(title, curves, "Frequency [rad/s]", axis))
-    return Drawing(
-        name="coefficients",
-        group="bem",
-        title="Coefficients of surge, heave and pitch",
-        caption="Added mass A, radiation damping B, and excitation X per wave amplitude at the "
-        f"heading {np.degrees(heading):g}°.",
-        figure=Chart(panels=panels, columns=3),
-    )
-
-
-def _coefficients(hydro: HydroCoefficients, heading: float) -> dict[str, np.ndarray]:
-    """Return the curves of `COEFFICIENT_TITLES`; the excitation only if the data have a heading."""
-    parts = {
-        "added_mass": np.diagonal(hydro.added_mass, axis1=1, axis2=2),
-        "damping": np.diagonal(hydro.radiation_damping, axis1=1, axis2=2),
-    }
-    if hydro.heading is not None and hydro.heading[0] <= heading <= hydro.heading[-1]:
-        parts["excitation"] = np.abs(excitation_at(hydro, hydro.omega, heading))
-    return {
-        title: 1e-6 * values[:, k]
-        for part, values in parts.items()
-        for k, title in zip((0, 2, 4), COEFFICIENT_TITLES[part], strict=True)
-    }
 
 
 def _mesh_drawing(hull: HullFile) -> Drawing:

@@ -49,15 +49,9 @@ def _site_document(study: ContourStudy) -> Document:
         alerts=study.worst.alerts if study.worst else (),
         summary=[Rows("", rows), fit, isolines, marginals, worst, Bullets("Notes", notes)],
         sections=[
-            Section(
-                "Design points",
-                [isolines, marginals, Figures(["isolines_plan", "contour_surface"])],
-            ),
-            Section("Isolines by wind speed", [Figures(["isolines_panels"])]),
+            Section("Design points", [isolines, marginals, Figures(["isolines_plan"])]),
             Section("Governing sea state", [worst]),
-            Section(
-                "Joint distribution", [distribution, Figures(["fit_marginals", "fit_conditionals"])]
-            ),
+            Section("Joint distribution", [distribution]),
             Section("Goodness of fit", [fit, Figures(["fit_qq"])]),
             Section("Assumptions and limits", [Bullets("", [*notes, *_limits(study)])]),
         ],
@@ -125,11 +119,12 @@ def _pair_document(study: PairStudy) -> Document:
         cover=Cover(
             kind="Environmental contours of two quantities",
             origin=f"Record {source}",
-            cards=_pair_cards(study),
+            cards=[_period_card(study)],
+            tables=[extremes],
         ),
         summary=[fit, extremes, Bullets("Notes", study.notes)],
         sections=[
-            Section("Contours", [Figures(["contours"]), extremes]),
+            Section("Contours", [Figures(["contours"])]),
             Section("Goodness of fit", [fit, Figures(["fit_qq"])]),
             Section("Assumptions and limits", [Bullets("", [*study.notes, *_limits(study)])]),
         ],
@@ -171,20 +166,6 @@ def _site_cards(study: ContourStudy) -> list[Card]:
             note="at any wind speed",
         ),
     ]
-
-
-def _pair_cards(study: PairStudy) -> list[Card]:
-    out = [_period_card(study)]
-    for name, line in study.contours.items():
-        largest = zip(line.max(axis=0), study.names, strict=True)
-        out.append(
-            Card(
-                label=f"Extremes, {tables.METHODS[name]}",
-                value=", ".join(f"{v:.2f} {UNITS[n]}" for v, n in largest),
-                note="not simultaneous",
-            )
-        )
-    return out
 
 
 def _period_card(study: ContourStudy | PairStudy) -> Card:

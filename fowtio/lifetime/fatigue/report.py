@@ -42,9 +42,8 @@ _LIMITS = (
 def fatigue_document(study: FatigueStudy) -> Document:
     """Return fatigue and ultimate loads with their verdicts."""
     case, sheets, cards = study.source, _tables(study), _cards(study)
-    details = ["Tower", "Load cases", "Ultimate loads", "Standard errors", "Settings", "Notes"]
-    details += ["Line strength", "Mooring factors", "Failed load cases"]
-    details += ["Interpolation", "Damage by sea state", "Damage by wave direction"]
+    details = ["Load cases", "Ultimate loads", "Standard errors", "Settings", "Notes"]
+    details += ["Line strength", "Mooring factors", "Failed load cases", "Interpolation"]
     verdicts = [_NO_VERDICT] if study.objections else [c.verdict for c in study.checks]
     count = f"{len(study.loads.cases)} load cases"
     if study.interpolation is not None:
@@ -103,8 +102,6 @@ def _sections(sheets: dict[str, Table], notes: Sequence[str]) -> list[Section]:
     def shown(name: str, *figures: str) -> list[Block]:
         return [sheets[name], Figures(figures)] if name in sheets else []
 
-    tower = shown("By wind speed", "damage_around", "damage_by_state")
-    tower = tower or [Figures(["damage_around"])] * ("Tower" in sheets)
     return [
         Section("Verdicts", shown("Verdicts")),
         Section("Failed load cases", shown("Failed load cases")),
@@ -117,21 +114,19 @@ def _sections(sheets: dict[str, Table], notes: Sequence[str]) -> list[Section]:
             [sheets["Basis"], sheets["Settings"], Bullets("Assumptions", notes)],
             fold=[sheets.get("Interpolation")],
         ),
-        Section("Fatigue of the tower base", tower, fold=[sheets.get("Tower")]),
         Section(
-            "Damage over the hindcast",
-            [Figures(["hindcast_damage"])] * ("Damage by time" in sheets),
-            fold=[t for name, t in sheets.items() if name.startswith("Damage by")],
+            "Fatigue of the tower base", [sheets.get("By wind speed"), Figures(["damage_around"])]
         ),
-        Section("Long-term extremes", shown("Long-term extremes", "long_term") + shown("Limits")),
+        Section("Damage over the hindcast", [Figures(["hindcast_damage"])]),
+        Section("Long-term extremes", shown("Long-term extremes") + shown("Limits")),
         Section("Basis of the mooring checks", shown("Line strength") + shown("Mooring factors")),
         Section("Fatigue of the moorings", shown("Moorings", "line_damage")),
         Section("Strength of the moorings", shown("Line tensions", "watch_circle")),
         Section("Moorings with one line broken", shown("Broken line")),
         Section("Anchor loads", shown("Anchors")),
         Section("Fibre ropes", shown("Ropes")),
-        Section("Ultimate loads", shown("Ultimate loads", "ultimate")),
-        Section("Load cases", shown("Load cases", "states")),
+        Section("Ultimate loads", shown("Ultimate loads")),
+        Section("Load cases", shown("Load cases")),
     ]
 
 
@@ -287,7 +282,6 @@ def _tables(study: FatigueStudy) -> dict[str, Table]:
     sheets["Basis"] = tables.basis_table(study)
     if study.has_verdict:
         sheets = {"Verdicts": tables.verdict_table(study.checks), **sheets}
-        sheets["Tower"] = tables.tower_table(study)
         if study.has_all_rows:
             sheets["By wind speed"] = tables.speed_table(study)
         if study.lines:

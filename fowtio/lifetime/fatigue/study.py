@@ -19,7 +19,7 @@ from fowtio.lifetime.fatigue.basis import basis_alerts, extremes_doubt
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
 from fowtio.lifetime.fatigue.results import FatigueSettings, LifetimeLoads, LineFatigue
-from fowtio.lifetime.fatigue.tables import design_table, tower_table
+from fowtio.lifetime.fatigue.tables import design_table, verdict_table
 from fowtio.lifetime.fatigue.ultimate import ultimate_loads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, life_checks
 from fowtio.lifetime.hindcast.record import Hindcast
@@ -76,7 +76,9 @@ class FatigueStudy(LifetimeLoads):
         return tuple(life_checks(self)) if self.has_verdict else ()
 
     def _repr_html_(self) -> str:
-        tables = [design_table(self.design), *([tower_table(self)] if self.has_verdict else [])]
+        tables = [design_table(self.design)]
+        if self.has_verdict:
+            tables.append(verdict_table(self.checks))
         return alerts_html(self.alerts) + "".join(table._repr_html_() for table in tables)
 
 

@@ -25,13 +25,10 @@ from fowtio.report.quantities import (
 )
 from fowtio.report.table import ROW, Table, columns, table_of
 from model.conventions import HOURS_PER_YEAR
-from model.loads.lifetime import Damage
 from model.loads.resultants import BASE_MOMENT
 
 MEGA = 1e-6
 MAX_SPEEDS = 30  # more wind speeds are listed in classes of 2 m/s
-_DAMAGE = "Damage [:.3e] | Life [years:.1f] | Equivalent stress range [MPa:.2f] | Verdict"
-_VERDICT = "the verdict includes the design factor of"
 
 
 def basis_table(study: LifetimeLoads) -> Table:
@@ -71,26 +68,6 @@ def notes_table(alerts: Sequence[Alert], notes: Sequence[str]) -> Table:
     return Table(name="notes", title="Notes", columns=columns("Kind | Text"), rows=tuple(rows))
 
 
-def tower_table(study: LifetimeLoads) -> Table:
-    """Return the damage at every point around the tower base."""
-    damage, factor = study.tower, study.settings.design_factor
-    values = np.degrees(study.angles), damage.total, damage.life, damage.equivalent * MEGA
-    rows = zip(
-        np.transpose(values).tolist(), _verdicts(damage, factor, study.pass_limit), strict=True
-    )
-    note = (
-        "Angles from the platform's +x axis, counter-clockwise seen from above. "
-        f"Damage in {damage.years:g} years without design factor; {_VERDICT} {factor:g}."
-    )
-    return Table(
-        name="tower_damage",
-        title="Damage around the tower base",
-        columns=columns("Angle [deg:.0f]", _DAMAGE),
-        rows=tuple((*row, verdict) for row, verdict in rows),
-        note=note,
-    )
-
-
 def line_table(lines: Sequence[LineFatigue], coverage: float) -> Table:
     """Return the damage of every mooring line at its worst point."""
     cells: dict[str, Callable[[LineFatigue], object]] = {
@@ -100,7 +77,9 @@ def line_table(lines: Sequence[LineFatigue], coverage: float) -> Table:
         "Damage [:.3e]": lambda f: float(f.damage.total[f.worst]),
         "Life [years:.1f]": lambda f: min(float(f.damage.life[f.worst]), 1e6),
         "Design fatigue factor [:.1f]": lambda f: f.line.fatigue_factor,
-        "Verdict": lambda f: _verdicts(f.damage, f.line.fatigue_factor, coverage)[f.worst],
+        "Verdict": lambda f: VERDICTS[
+            fatigue_result(f.damage.total[f.worst] * f.line.fatigue_factor, coverage)
+        ],
     }
     note = (
         "Tension-tension fatigue at the worst point of each line. Damage and life are without the "
@@ -127,11 +106,6 @@ def verdict_table(checks: Sequence[LifeCheck]) -> Table:
         parts = ", ".join(c.part for c in checks if c.assumption == text)
         note = f"{note} {parts}: {text[0].lower()}{text[1:]}"
     return table_of("verdicts", "Verdicts", checks, cells, note)
-
-
-def _verdicts(damage: Damage, factor: float, coverage: float) -> list[str]:
-    """Return the verdict of each point."""
-    return [VERDICTS[fatigue_result(total * factor, coverage)] for total in damage.total]
 
 
 def speed_table(study: LifetimeLoads) -> Table:

@@ -12,7 +12,6 @@ from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
-from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import shortest_period
 from model.loads.extremes import (
     exceedance,
@@ -72,10 +71,6 @@ class Tails:
         gaussian = short_term_fractile(0.0, self.std, self.rate, self.duration, probability)
         return self.mean + nonlinear_amplitude(gaussian, self.std, self.nonlinearity)
 
-    def return_period(self, level: float) -> float:
-        """Return the mean time [years] between exceedances of a level over all rows."""
-        return self.duration / 3600 / HOURS_PER_YEAR / max(self.contributions(level).sum(), 1e-300)
-
     def level(self, return_period: float) -> float:
         """Return the level of a return period [years]; rows that cannot reach it are skipped."""
 
@@ -104,8 +99,6 @@ class LongTermExtreme:
         Of this exceedance that is due to solved rows; the rest is interpolated.
     scatter : float
         Relative error of the interpolated dynamic part of an expected maximum.
-    levels, return_periods : (k,) array
-        The long-term distribution; [years].
     contour, contour_fractile : float
         Largest expected maximum and 90 % fractile on the contour; NaN without one.
     """
@@ -118,8 +111,6 @@ class LongTermExtreme:
     case: LoadCase
     solved_fraction: float
     scatter: float
-    levels: np.ndarray
-    return_periods: np.ndarray
     contour: float = np.nan
     contour_fractile: float = np.nan
     contour_case: LoadCase | None = None

@@ -2,35 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import NamedTuple
 
 import numpy as np
+from numpy.typing import ArrayLike
 
 from fowtio.lifetime.hindcast.extremes import LongTermExtreme
 from fowtio.lifetime.hindcast.results import HindcastLoads, TimeAbove
 from fowtio.lifetime.load_cases import load_case_label
-from fowtio.report.chart import (
-    GREY,
-    HALF,
-    ORANGE,
-    PALE,
-    Axis,
-    Chart,
-    Curve,
-    Panel,
-    bars,
-    line_style,
-    linear_axis,
-    single_panel,
-)
+from fowtio.report.chart import HALF, PALE, Chart, Curve, Panel, bars, line_style, single_panel
 from fowtio.report.drawing import Drawing
-from fowtio.report.quantities import channel_label, display_unit, panel_label
+from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.table import ROW, Table, columns, table_of
 from model.conventions import HOURS_PER_YEAR
 
 _MAX_MONTHS = 24  # a longer record is listed by year
-_MAX_POINTS = 500  # of a curve over time
 
 
 class Breakdown(NamedTuple):
@@ -84,30 +71,7 @@ def hindcast_tables(loads: HindcastLoads) -> dict[str, Table]:
     sheets = {"Long-term extremes": _extreme_table(loads)}
     if loads.limits:
         sheets["Limits"] = _limit_table(loads)
-    for name, found in breakdowns(loads).items():
-        if name not in ("Hs", "Tp"):
-            sheets[f"Damage by {name}"] = _breakdown_table(name, found)
     return sheets
-
-
-def _breakdown_table(name: str, found: Breakdown) -> Table:
-    percent = 100 * np.transpose([found.time, *found.damage.values()])
-    rows = np.hstack([found.classes, percent]).tolist()
-    if name == "time":  # as text, a year has no separator of thousands
-        rows = [[f"{year:.0f}", *rest] for year, *rest in rows]
-    note = "Fractions of the damage at the worst point of each part"
-    note += "." if name == "time" else ", by class middle."
-    if "direction" in name:
-        note += " Directions are compass bearings."
-    if name in ("wave direction", "sea state"):
-        note += " In a row with wind sea and swell, the higher one gives Tp and the direction."
-    return Table(
-        name=f"damage_by_{name.replace(' ', '_')}",
-        title=f"Damage by {name}",
-        columns=columns(*found.headings, *(f"{part} [%:.1f]" for part in ("Time", *found.damage))),
-        rows=tuple(map(tuple, rows)),
-        note=note,
-    )
 
 
 def _extreme_table(loads: HindcastLoads) -> Table:
@@ -182,61 +146,38 @@ def hindcast_data(loads: HindcastLoads) -> dict:
     }
 
 
-def hindcast_drawings(loads: HindcastLoads) -> Iterator[Drawing]:
-    """Draw the damage by condition and over time, and the long-term distributions."""
+def hindcast_drawing(loads: HindcastLoads) -> Drawing:
+    """Draw the damage by wind speed, directions, Hs and Tp."""
     panels = [
-        _by_class(found) for n, found in breakdowns(loads).items() if n not in ("sea state", "time")
+        _by_class(breakdown)
+        for name, breakdown in breakdowns(loads).items()
+        if name not in ("sea state", "time")
     ]
-    yield Drawing(
+    return Drawing(
         name="hindcast_damage",
         group="hindcast",
         title="Damage over the hindcast",
-        caption="Fractions of the damage at the worst point of each part, and of the time.",
-        figure=Chart(panels=[*panels, _over_time(loads)], columns=2),
-    )
-    yield Drawing(
-        name="long_term",
-        group="hindcast",
-        title="Long-term extremes",
-        caption="Return levels from the short-term distributions of all rows."
-        + " The markers are those of the contour method." * _has_contour(loads),
-        figure=Chart(panels=[_return_levels(e, loads.return_period) for e in loads.extremes]),
+        caption="Fractions of the damage at the worst point of each part, and of the time. "
+        "Directions are compass bearings. In a row with wind sea and swell, the higher one gives "
+        "Tp and the direction.",
+        figure=Chart(panels=panels, columns=2),
     )
 
 
-def _by_class(found: Breakdown) -> Panel:
-    x, width = found.classes[:, 0], found.widths[0]
-    curves = [bars(x, 100 * found.time, 0.9 * width, "Time", PALE)]
+def _by_class(breakdown: Breakdown) -> Panel:
+    x, width = breakdown.classes[:, 0], breakdown.widths[0]
     edges = np.arange(x[0] - width / 2, x[-1] + width, width)
-    for k, (part, damage) in enumerate(found.damage.items()):
-        steps = np.pad(np.repeat(np.histogram(x, edges, weights=100 * damage)[0], 2), 1)
-        curves.append(Curve(x=np.repeat(edges, 2), y=steps, label=part, **line_style(k)))
-    label = columns(found.headings[0])[0].heading
+    time = bars(x, 100 * breakdown.time, 0.9 * width, "Time", PALE)
+    curves = [time, *damage_steps(x, edges, breakdown.damage)]
+    label = columns(breakdown.headings[0])[0].heading
     return single_panel("Fraction [%]", curves, label, width=HALF)
 
 
-def _over_time(loads: HindcastLoads) -> Panel:
-    time = loads.record.time
-    shown = np.unique(np.linspace(0, len(time) - 1, _MAX_POINTS).astype(int))
-    days = (time[shown] - time[0]) / np.timedelta64(1, "D")
-    x, unit = (days, "Days") if days[-1] < 800 else (days / 365.25, "Years")
-    elapsed = 100 * np.cumsum(loads.record.hours)[shown] / loads.record.hours.sum()
-    curves = [Curve(x=x, y=elapsed, colour=GREY, width=1.0)]
-    for k, (part, damage) in enumerate(loads.damage.items()):
-        curves.append(Curve(x=x, y=100 * np.cumsum(damage)[shown], label=part, **line_style(k)))
-    label = f"{unit} since {np.datetime_as_string(time[0], 'D')}"
-    return single_panel("Accumulated damage [%]", curves, label, width=HALF)
-
-
-def _return_levels(extreme: LongTermExtreme, return_period: float) -> Panel:
-    unit, factor = display_unit(extreme.unit)
-    x = Axis(low=0.01, high=4 * max(return_period, 1.0), log=True, label="Return period [years]")
-    curves = [Curve(x=extreme.return_periods, y=factor * extreme.levels, label="All rows")]
-    for label, value in (("Contour", extreme.contour), ("Contour, 90 %", extreme.contour_fractile)):
-        if np.isfinite(value):
-            point = {"x": np.array([return_period]), "y": np.array([factor * value])}
-            style = {"colour": ORANGE, "marker": "circle", "width": 6, "hollow": "%" in label}
-            curves.append(Curve(label=label, **point, **style))  # type: ignore[arg-type]
-    shown = [curve.y[(x.low <= curve.x) & (curve.x <= x.high)] for curve in curves]
-    y = linear_axis(np.concatenate(shown), zero=False)
-    return single_panel(f"{panel_label(extreme.channel)} [{unit}]", curves, x, y)
+def damage_steps(x: ArrayLike, edges: np.ndarray, damage: dict[str, np.ndarray]) -> list[Curve]:
+    """Return a histogram over x (n,) for each part's fractions (n,) of the damage, in per cent."""
+    curves = []
+    for k, (part, fractions) in enumerate(damage.items()):
+        percent, _ = np.histogram(x, edges, weights=100 * fractions)
+        steps = np.pad(np.repeat(percent, 2), 1)
+        curves.append(Curve(x=np.repeat(edges, 2), y=steps, label=part, **line_style(k)))
+    return curves

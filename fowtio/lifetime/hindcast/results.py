@@ -175,7 +175,6 @@ def _extreme(sample: Sample, table: LoadTable, name: str, return_period: float) 
     tails = _tails(sample, name, table.settings.duration)
     annual, level = tails.level(1.0), tails.level(return_period)
     often, solved = tails.contributions(level), sample.solved
-    levels = np.linspace(np.quantile(tails.expected, 0.9), max(annual, level) * 1.05, 30)
     return LongTermExtreme(
         channel=name,
         unit=table.statistics.units[table.statistics.index(name)],
@@ -185,8 +184,6 @@ def _extreme(sample: Sample, table: LoadTable, name: str, return_period: float) 
         case=table.cases[often[solved].argmax()],
         solved_fraction=float(often[solved].sum() / max(often.sum(), 1e-300)),
         scatter=float(sample.scatter[f"{name} tail"][1]),
-        levels=levels,
-        return_periods=np.array([tails.return_period(x) for x in levels]),
     )
 
 

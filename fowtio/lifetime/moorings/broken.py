@@ -28,7 +28,7 @@ from model.design.damage import line_failures, rest_position, seen_from, steady_
 from model.dynamics.settings import Settings
 from model.environment.current import Current
 from model.hydro.coefficients import headings_cover
-from model.mooring.network import MooringSystem, subsystem
+from model.mooring.network import subsystem
 from model.mooring.system import mooring_state
 
 # The mean yaw in the moved axes turns the thrust. Soft moorings amplify this: 1° moves OC4 by 7 %.
@@ -60,8 +60,6 @@ class BrokenLine:
         Such as "line 2" or "lines 4, 5, 6".
     remaining : (l,) int array
         Indices of the lines that hold the floater.
-    mooring : MooringSystem or None
-        These lines; None if the floater drifts free.
     extremes : mapping
         Of the remaining lines, in global axes, by the load cases that have a result.
     alerts : tuple of Alert
@@ -70,7 +68,6 @@ class BrokenLine:
 
     name: str
     remaining: np.ndarray
-    mooring: MooringSystem | None
     extremes: Mapping[LoadCase, MooringExtremes]
     alerts: tuple[Alert, ...]
 
@@ -95,9 +92,7 @@ def broken_lines(
         if not len(remaining):
             text = f"Without {name}, the platform drifts free: no other line reaches an anchor."
             alert = Alert(severity=ERROR, code="broken_line", message=text, remedy="Add lines.")
-            yield BrokenLine(
-                name=name, remaining=remaining, mooring=None, extremes={}, alerts=(alert,)
-            )
+            yield BrokenLine(name=name, remaining=remaining, extremes={}, alerts=(alert,))
             continue
         mooring = subsystem(model.mooring, remaining)[0]
         damaged, own_ropes = replace(model, mooring=mooring), np.isin(remaining, ropes).nonzero()[0]
@@ -114,9 +109,7 @@ def broken_lines(
                 assert found is not None
                 extremes[case] = found.moved(offset)
         named = (replace(a, message=f"Without {name}: {a.message}") for a in alerts)
-        yield BrokenLine(
-            name=name, remaining=remaining, mooring=mooring, extremes=extremes, alerts=tuple(named)
-        )
+        yield BrokenLine(name=name, remaining=remaining, extremes=extremes, alerts=tuple(named))
 
 
 def analyse_adrift(

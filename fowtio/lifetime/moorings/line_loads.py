@@ -55,8 +55,6 @@ class MooringExtremes:
         Largest angle at which the line rises from each end; NaN where that is no anchor.
     clearance, grounded_length : (l,) array
         Smallest height above the seabed and largest length on it; NaN except for fibre ropes.
-    points : (p, 3) array
-        Mean positions of the points.
     position : (3,) array
         Mean surge, sway and yaw.
     envelope : (k, 2) array
@@ -71,7 +69,6 @@ class MooringExtremes:
     uplift_angle: np.ndarray
     clearance: np.ndarray
     grounded_length: np.ndarray
-    points: np.ndarray
     position: np.ndarray
     envelope: np.ndarray
     load: np.ndarray
@@ -89,7 +86,6 @@ class MooringExtremes:
         centre = self.position[:2] @ turn[:2, :2] + offset[:2]
         return replace(
             self,
-            points=self.points @ turn + offset[:3],
             position=np.append(centre, np.angle(np.exp(1j * (self.position[2] + offset[5])))),
             envelope=self.envelope @ turn[:2, :2] + offset[:2],
             load=self.load @ turn[:2, :2],
@@ -200,7 +196,6 @@ def _extremes(
         uplift_angle=np.where(anchored, np.maximum(lifted.max(axis=1).T, 0.0), np.nan),
         clearance=clearance,
         grounded_length=grounded,
-        points=state.point_position,
         position=state.offset[[0, 1, 5]],
         envelope=_envelope(result),
         load=-restoring.force[:2],

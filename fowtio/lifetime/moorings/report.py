@@ -19,26 +19,12 @@ from fowtio.lifetime.moorings.checks import (
 from fowtio.lifetime.moorings.line_loads import MooringExtremes
 from fowtio.lifetime.moorings.settings import SOURCES, MooringSettings
 from fowtio.lifetime.moorings.strength import LineStrength
-from fowtio.report.chart import (
-    BLUE,
-    DASHED,
-    GREY,
-    INK,
-    ORANGE,
-    Axis,
-    Chart,
-    Curve,
-    Panel,
-    line_style,
-    single_panel,
-)
+from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, circle, paths, scaled_panel
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, columns, table_of
 from fowtio.study.load_cases import LoadCase
 from model.design.components import COMPONENTS
-from model.mooring.system import MooringSystem
 
-_WIDTH = 440.0  # of a panel [px]
 _FACTORS = {
     "uls_factors": "On mean and dynamic tension, intact (ULS)",
     "als_factors": "On mean and dynamic tension, one line broken (ALS)",
@@ -191,71 +177,22 @@ def _rope_table(ropes: Sequence[LineLoad]) -> Table:
 
 
 def watch_circle(checks: MooringChecks) -> Drawing:
-    """Draw the extreme positions of the intact floater, and the plan view with any failures."""
-    radius, angle = checks.watch_radius, np.linspace(0, 2 * np.pi, 181)
-    circle = radius * np.column_stack([np.cos(angle), np.sin(angle)])
-    found = list(checks.extremes.values())
-    means = np.array([each.position[:2] for each in found])
-    near = [
-        _paths([each.envelope for each in found], label="Extreme positions", width=0.9),
-        Curve(x=means[:, 0], y=means[:, 1], label="Mean positions", marker="circle", width=4),
-        _paths([circle], label="Watch circle", colour=ORANGE, dash=DASHED),
-    ]
-    panels = [_plan(f"Watch circle of {radius:.1f} m", near), _plan("Plan view", _layout(checks))]
-    caption = (
-        "Left: mean position and ellipse of the expected extremes in each load case, with intact "
-        "moorings. Right: anchors and lines"
-    )
-    caption += ", and the farthest equilibrium after each failure." if checks.broken else "."
-    figure = Chart(panels=panels, columns=2)
-    return Drawing(
-        name="watch_circle", group="moorings", title="Watch circle", caption=caption, figure=figure
-    )
-
-
-def _layout(checks: MooringChecks) -> list[Curve]:
-    system, angle = checks.system, np.linspace(0, 2 * np.pi, 61)
-    anchors = system.position[np.array(system.point_kind) == "fixed"]
-    circle = checks.watch_radius * np.column_stack([np.cos(angle), np.sin(angle)])
+    """Draw the mean and the extreme positions of the floater with intact moorings."""
+    extremes = checks.extremes.values()
+    x, y = np.transpose([case.position[:2] for case in extremes])
     curves = [
-        _lines(system, system.position, label="Lines at rest", colour=GREY),
-        Curve(
-            x=anchors[:, 0], y=anchors[:, 1], label="Anchors", colour=INK, marker="square", width=6
-        ),
-        _paths([circle], colour=ORANGE),
+        paths([case.envelope for case in extremes], label="Extreme positions", width=0.9),
+        Curve(x=x, y=y, label="Mean positions", marker="circle", width=4),
+        paths([circle(checks.watch_radius)], label="Watch circle", colour=ORANGE, dash=DASHED),
     ]
-    for k, broken in enumerate(checks.broken):
-        if broken.mooring is not None and broken.extremes:
-            far = max(broken.extremes.values(), key=lambda found: found.radius)
-            style, (x, y) = line_style(k + 2), far.position[:2, None]
-            curves += [
-                _lines(broken.mooring, far.points, label=f"Without {broken.name}", **style),
-                Curve(x=x, y=y, marker="diamond", width=7, colour=style["colour"]),
-            ]
-    return curves
-
-
-def _lines(system: MooringSystem, points: np.ndarray, **style) -> Curve:
-    return _paths(points[np.stack([system.end_a, system.end_b], axis=1), :2], width=1.1, **style)
-
-
-def _paths(paths, colour: str = BLUE, **style) -> Curve:
-    """Return several paths (n, 2) as one curve with gaps."""
-    x, y = np.vstack([np.vstack([path, [np.nan, np.nan]]) for path in paths]).T
-    return Curve(x=x, y=y, colour=colour, **style)
-
-
-def _plan(title: str, curves: Sequence[Curve]) -> Panel:
-    """Return a panel with the same scale on both axes."""
-    points = np.vstack([np.column_stack([c.x, c.y]) for c in curves])
-    low, high = np.nanmin(points, axis=0), np.nanmax(points, axis=0)
-    half = max(0.54 * float((high - low).max()), 0.1)
-    x, y = (
-        Axis(low=centre - half, high=centre + half, label=f"{name} [m]")
-        for centre, name in zip((low + high) / 2, "xy", strict=True)
+    return Drawing(
+        name="watch_circle",
+        group="moorings",
+        title=f"Watch circle of {checks.watch_radius:.1f} m",
+        caption="Mean position and ellipse of the expected extremes in each load case, with intact "
+        "moorings.",
+        figure=Chart(panels=[scaled_panel("y [m]", curves, width=440.0, height=390.0)]),
     )
-    size = single_panel(title, curves, x, y, width=_WIDTH, height=_WIDTH - 60).plot_width
-    return single_panel(title, curves, x, y, width=_WIDTH, height=size)
 
 
 def strength_data(lines: Sequence[LineStrength], settings: MooringSettings) -> dict:

@@ -66,7 +66,7 @@ def farm_document(results: FarmResults, name: str) -> Document:
         ),
         sections=[
             Section("Layout and mean offsets", [Figures(group="plan"), layout, offsets, anchors]),
-            Section("Natural periods", [periods], fold=[_turbine_periods(results)]),
+            Section("Natural periods", [periods]),
             *(_load_case_section(item, results) for item in loads),
             Section("Assumptions", [Bullets("", _assumptions(results))]),
             Section("Settings", [tables.settings_table(results.settings)]),
@@ -74,7 +74,7 @@ def farm_document(results: FarmResults, name: str) -> Document:
         sheets=[
             ("Key figures", summary[:1]),
             ("Layout", [layout, offsets, anchors]),
-            ("Natural periods", [periods, _turbine_periods(results)]),
+            ("Natural periods", [periods]),
             ("Tensions", summary[1:]),
             ("Statistics", [table for item in loads for table in _statistics(item)]),
         ],
@@ -188,22 +188,6 @@ def _periods(results: FarmResults) -> Table:
         ),
         note=f"Components are in the axes of each floater, rotations times {SHAPE_LEVER:g} m. "
         "Equal signs mean a phase difference below 90°.",
-    )
-
-
-def _turbine_periods(results: FarmResults) -> Table:
-    return Table(
-        name="turbine_periods",
-        title="Natural periods of towers and rotors",
-        columns=columns("Load case | Floater | Mode", _MODE_COLUMNS),
-        rows=tuple(
-            (label, name, dof_label(mode), *_mode_cells(own.modes, k))
-            for point, label in _points(results).items()
-            for name, own in zip(results.farm.names, point.points, strict=True)
-            for k, mode in enumerate(own.modes.names)
-            if mode not in PLATFORM_DOFS
-        ),
-        note="Of each floater with the others held.",
     )
 
 

@@ -3,37 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 import numpy as np
 
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint
 from fowtio.analysis.farm.model import Farm
-from fowtio.report.chart import (
-    BLUE,
-    FULL,
-    GREY,
-    INK,
-    ORANGE,
-    SEABED,
-    Axis,
-    Chart,
-    Curve,
-    Panel,
-    Plot,
-    frequency_axis,
-    line_style,
-    log_axis,
-    single_panel,
-)
+from fowtio.report.chart import BLUE, FULL, GREY, INK, ORANGE, SEABED, Chart, Curve, scaled_panel
 from fowtio.report.drawing import Drawing
-from fowtio.report.quantities import MOTIONS, display_unit, panel_label, slug, squared
-from fowtio.results.charts import SPECTRUM_DECADES
+from fowtio.report.quantities import slug
+from fowtio.results.charts import Curves, spectrum_chart
 from fowtio.results.farm import FarmResults
+from fowtio.results.labelled import response_curves
 from model.conventions import PLATFORM_DOFS, turn_about_z
 from model.mooring.system import line_profiles
 
-_MOST = 6  # curves in a panel: those with the largest standard deviations
-_PLAN = FULL - 48.0, 560.0  # px, the largest plot
+_MOST_LINES = 4  # whose tension spectra are drawn
 
 
 def farm_drawings(results: FarmResults) -> Iterator[Drawing]:
@@ -43,7 +28,8 @@ def farm_drawings(results: FarmResults) -> Iterator[Drawing]:
         if point not in drawn:
             drawn.add(point)
             yield plan_view(results.farm, point, case.name)
-    yield from map(_spectra, results)
+    for item in results:
+        yield from _spectra(item)
 
 
 def plan_view(farm: Farm, point: FarmPoint, label: str) -> Drawing:
@@ -62,18 +48,18 @@ def plan_view(farm: Farm, point: FarmPoint, label: str) -> Drawing:
         _markers(rest, "floater at zero offset", marker="circle", colour=GREY, hollow=True),
         _markers(centres, "floater", marker="circle", colour=INK),
     ]
-    x, y, height = _to_scale(curves)
-    above = 14 * (y.high - y.low) / height
+    panel = scaled_panel("y [m]", curves, FULL, height=560.0, margin=100.0)
+    above = 14 * (panel.x.high - panel.x.low) / FULL  # labels stand 14 px above their points
     texts = [(cx, cy + above, name) for (cx, cy), name in zip(centres, farm.names, strict=True)]
     texts += [(lx, ly + above / 2, numbers) for (lx, ly), numbers in _legs(point)]
-    plot = Plot(curves=curves, y=y, height=height, texts=texts)
+    plot = replace(panel.plots[0], texts=texts)
     return Drawing(
         name=f"plan_{slug(label)}",
         group="plan",
         title=f"Plan view: {label}",
         caption="Floaters and lines at the equilibrium in the mean wind and current. Numbers are "
         "those of the lines of the shared moorings.",
-        figure=Chart(panels=[Panel(title="y [m]", x=x, plots=[plot], width=FULL)], columns=1),
+        figure=Chart(panels=[replace(panel, plots=[plot])], columns=1),
     )
 
 
@@ -104,53 +90,30 @@ def _markers(points: Sequence, label: str, **style) -> Curve:
     return Curve(x=x, y=y, label=label, width=7, **style)
 
 
-def _to_scale(curves: Sequence[Curve]) -> tuple[Axis, Axis, float]:
-    """Return axes with one scale that contain all curves, and the height of the plot [px]."""
-    points = np.hstack([np.stack([curve.x, curve.y]) for curve in curves])
-    middle = (points.min(axis=1) + points.max(axis=1)) / 2
-    span = 1.1 * np.ptp(points, axis=1) + 100.0
-    scale = (span / _PLAN).max()
-    height = max(span[1] / scale, 160.0)
-    half = scale * np.array([_PLAN[0], height]) / 2
-    low, high = middle - half, middle + half
-    return Axis(low=low[0], high=high[0], label="x [m]"), Axis(low=low[1], high=high[1]), height
-
-
-def _spectra(item: FarmCaseResult) -> Drawing:
-    hertz, panels = item.omega / (2 * np.pi), []
-    first = next(iter(item.floaters.values())).channels
-    for name in (name for name in MOTIONS if name in first.names):
-        each = {
-            floater: own.spectra[:, own.channels.index(name)]
-            for floater, own in item.floaters.items()
-            if name in own.channels.names
-        }
-        panels.append(_panel(panel_label(name), first.units[first.index(name)], hertz, each, 0))
-    if item.tensions is not None:
-        count = len(item.tensions.names) // 2
-        each = dict(zip(item.tensions.names[:count], item.tension_spectra.T, strict=False))
-        panels.append(_panel("Tension", "N", hertz, each, _MOST))
-    return Drawing(
-        name=f"spectra_{slug(item.case.name)}",
-        group=f"responses {item.case.name}",
-        title=f"Response spectra: {item.case.name}",
-        caption=f"One-sided spectra of up to {_MOST} floaters and lines, those with the largest "
-        "standard deviation in each panel.",
-        figure=Chart(panels=panels, columns=3),
-    )
-
-
-def _panel(
-    title: str, unit: str, hertz: np.ndarray, spectra: dict[str, np.ndarray], first: int
-) -> Panel:
-    """Return spectra per rad/s in SI units as a panel; its line styles count from `first`."""
-    unit, factor = display_unit(unit)
-    largest = sorted(spectra, key=lambda name: -np.trapezoid(spectra[name], hertz))[:_MOST]
-    curves = [
-        Curve(x=hertz, y=2 * np.pi * factor**2 * values, label=name, **line_style(first + k))
-        for k, (name, values) in enumerate(spectra.items())
-        if name in largest
+def _spectra(item: FarmCaseResult) -> Iterator[Drawing]:
+    """Yield the spectra of the floaters, and of the tensions that vary most."""
+    floaters = [
+        replace(response_curves([result])[0], label=name, natural={})
+        for name, result in item.floaters.items()
     ]
-    y = log_axis([curve.y for curve in curves], SPECTRUM_DECADES)
-    x = frequency_axis(max(hertz[0], 0.002), hertz[-1])
-    return single_panel(f"{title} [{squared(unit)}/Hz]", curves, x, y)
+    charts = {"floaters": spectrum_chart(floaters)}
+    if item.tensions is not None:
+        names = item.tensions.names
+        tensions = Curves(
+            label="",
+            omega=item.omega,
+            names=names,
+            units=item.tensions.units,
+            values=item.tension_spectra,
+        )
+        by_std = [names[k] for k in np.argsort(-item.tensions.std)]
+        shown = [name for name in by_std if name.startswith("T[")][:_MOST_LINES]
+        charts["shared moorings"] = spectrum_chart([tensions], shown)
+    for subject, chart in charts.items():
+        yield Drawing(
+            name=f"spectra_{slug(item.case.name)}_{slug(subject)}",
+            group=f"responses {item.case.name}",
+            title=f"Response spectra of the {subject}: {item.case.name}",
+            caption="One-sided spectra of the main channels.",
+            figure=chart,
+        )

@@ -47,8 +47,7 @@ _CONVENTIONS = (
     "(Davenport 1964).",
     "Channel names are those of OpenFAST. Tower-base loads are in the axes of the platform, yaw-"
     "bearing moments in those of the tower top, and root moments in those of the pitched blade 1.",
-    "Rotations in deg, forces in kN, moments in MN m; matrices and the netCDF file in SI units "
-    "and radians.",
+    "Rotations in deg, forces in kN, moments in MN m; the netCDF file in SI units and radians.",
 )
 
 
@@ -191,11 +190,6 @@ def _sections(results: StudyResults) -> list[Section]:
         tables.mean_offsets(results),
         tables.rotor_operation(loads),
     ]
-    moorings = [
-        tables.mooring_tensions(results, loads),
-        cable_table(loads),
-        tables.mooring_lines(results),
-    ]
     return [
         Section(
             "Model",
@@ -205,12 +199,8 @@ def _sections(results: StudyResults) -> list[Section]:
         Section("Natural periods and mean offsets", periods),
         Section("Transfer functions", [Figures(group="rao")]),
         *map(_load_case_section, loads),
-        Section("Moorings", [*moorings, Figures(group="moorings")]),
-        Section(
-            "Hull and matrices",
-            [Figures(group="hull"), "Matrices of the equation of motion in SI units."],
-            fold=[t for p in results.points for t in tables.matrices(results, p)],
-        ),
+        Section("Moorings", [tables.mooring_tensions(results, loads), cable_table(loads)]),
+        Section("Hull", [Figures(group="hull")]),
         Section("Settings", [tables.settings_table(results.settings)]),
         Section("Conventions and units", [Bullets("", _CONVENTIONS)]),
     ]

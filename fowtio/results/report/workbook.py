@@ -56,7 +56,6 @@ def _first_sheets(
         "Rotor": tables.rotor_operation(loads),
         "Mooring tensions": tables.mooring_tensions(assembly, loads),
         "Power cables": cable_table(loads),
-        "Mooring lines": tables.mooring_lines(assembly),
         "Statistics": joined("statistics", "Statistics", "Load case", by_case),
         "Standard errors": tables.standard_errors(loads),
     }
@@ -67,9 +66,7 @@ def _last_sheets(
     assembly: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> list[tuple[str, list[Table]]]:
     """Return the sheets after the plain numbers."""
-    sheets = [
-        ("Matrices", [table for p in assembly.points for table in tables.matrices(assembly, p)])
-    ]
+    sheets = []
     for name, title, table_of in (
         ("Contributions", "Contributions to the equation of motion", tables.contributions),
         ("Subtracted", "Subtracted from the linearisations", tables.subtracted_parts),
@@ -136,7 +133,7 @@ def _notes(
         *((alert.severity.capitalize(), str(alert)) for alert in alerts),
         *(("Assumption", text) for text in tables.assumptions(assembly)),
         *(("Convention", f"{text.rstrip('.')}.") for text in CONVENTIONS.split(". ")),
-        ("Units", "Rotations in deg, forces in kN, moments in MN m; matrices in SI units."),
+        ("Units", "Rotations in deg, forces in kN, moments in MN m."),
         ("Phases", "In deg; positive phases lead the wave crest."),
         ("Transfer functions", "For the main wave heading; the netCDF file has all headings."),
     ]

@@ -145,11 +145,6 @@ class TransferModel:
         with np.errstate(divide="ignore", invalid="ignore"):
             return np.abs(cross) ** 2 / (power * waves)
 
-    @property
-    def resonances(self) -> np.ndarray:
-        """Natural frequency [Hz] and damping ratio of the modes that the channels show (p, 2)."""
-        return resonances(self.modes, self.names)
-
     def at_estimate(self, values: np.ndarray) -> np.ndarray:
         """Values (k, c) at the frequencies of the estimate (n, c), NaN above the model's."""
         return self._selected(np.concatenate([values[:1], values]))
