@@ -563,13 +563,12 @@ def test_report_in_a_browser(folder, loads, tmp_path):
     const menu = document.querySelector(".tools select");
     menu.value = "rad/s";
     menu.dispatchEvent(new window.Event("change"));
-    const texts = document.querySelector("svg.panel").querySelectorAll(".axes text");
-    return { fits, values: read(), labels: [...texts].map((text) => text.textContent) };
+    const axis = document.querySelector("svg.panel .axes text:last-child").textContent;
+    return { fits, values: read(), axis };
     """.replace("readPanel", "window.readPanel")
     for found in looked_at(folder / "report.html", FITS + script, tmp_path).values():
         assert found["fits"] == {"page": True, "wide": []}
-        assert "Frequency [rad/s]" in found["labels"]
-        assert "Period [s]" not in found["labels"]
+        assert found["axis"] == "Frequency [rad/s]"
         for item, values in zip(loads, found["values"], strict=True):
             period = 2 * np.pi / item.response.excitation.omega[::-1]
             surge = np.abs(item.channels.to_wave[0][::-1, item.channels.index("PtfmSurge")])

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 
 import numpy as np
 
@@ -11,13 +10,15 @@ from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.floater.coefficient_drawing import coefficient_drawing
 from fowtio.floater.scene_drawing import draw_scene
-from fowtio.report.chart import Chart
+from fowtio.report.chart import Axis, Chart, Curve, line_style, single_panel
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import (
     MOTIONS,
     ROTOR_LOADS,
     TOWER_BASE,
     channel_label,
+    display_unit,
+    panel_label,
     slug,
     tension_channels,
     worth_drawing,
@@ -34,14 +35,14 @@ _WIND_LOADS = ("PtfmSurge", "PtfmPitch", "PtfmYaw", "TTDspFA", "TwrBsFxt", "TwrB
 _WAVES = "Wave elevation"
 _WIND = "Wind at the rotor"
 _TOGETHER = 8  # curves in one panel; with more, a figure for every operating point
-_WAVE_RANGE = 2 * np.pi / 35, 2 * np.pi / 3  # rad/s, of the linear axes
+_PERIODS = 3.0, 35.0  # s, of linear transfer functions
 
 
 def drawings(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> Iterator[Drawing]:
     """Give all figures of a study, one after the other."""
     tensions = _tensions(loads[0].channels.names)
     for where, transfers in _in_waves(loads):
-        yield _linear(where, transfers)
+        yield _linear(where, transfers, (*MOTIONS, "TwrBsMyt", "TwrBsMxt", *tensions))
         yield _logarithmic(where, transfers, MOTIONS, "motions")
         yield _logarithmic(where, transfers, (*TOWER_BASE, *_NACELLE, *tensions), "loads")
     if any(has_wind(item) for item in loads):
@@ -67,22 +68,29 @@ def _tensions(names: Sequence[str]) -> tuple[str, ...]:
     return tuple(names[k] for k in tension_channels(names))
 
 
-def _linear(where: str, transfers: Sequence[Curves]) -> Drawing:
-    """Return the main channels over the wave period, on linear axes."""
-    in_waves = []
-    for transfer in transfers:
-        # Resonances at longer periods would flatten the range in which waves have energy.
-        rows = (transfer.omega >= _WAVE_RANGE[0]) & (transfer.omega <= _WAVE_RANGE[1])
-        if np.count_nonzero(rows) > 1:
-            transfer = replace(transfer, omega=transfer.omega[rows], values=transfer.values[rows])
-        in_waves.append(transfer)
+def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) -> Drawing:
+    """Return magnitudes over wave period on linear axes."""
+    period = [2 * np.pi / t.omega for t in transfers]
+    inside = [(p >= _PERIODS[0]) & (p <= _PERIODS[1]) for p in period]
+    even = 2 * np.pi / np.linspace(*_PERIODS)  # the median over these ignores a narrow peak
+    size = [
+        np.median([np.interp(even, t.omega, h) for h in np.abs(t.values.T)], axis=1)
+        for t in transfers
+    ]
+    panels, x = [], Axis(low=_PERIODS[0], high=_PERIODS[1], label="Period [s]")
+    for name in _shown(transfers[0], channels, _largest(transfers, size)):
+        curves = [
+            Curve(x=p[rows], y=np.abs(t.channel(name)[rows]), label=t.label, **line_style(n))
+            for n, (t, p, rows) in enumerate(zip(transfers, period, inside, strict=True))
+        ]
+        panels.append(single_panel(_title(transfers[0], name, "m"), curves, x))
     return Drawing(
         name=f"rao_period{_suffix(where)}",
         group="rao",
         title=f"Response amplitude operators{_at(where)}",
         caption="Per metre of wave amplitude over the period of the waves, with the drag "
         "linearised for each load case.",
-        figure=transfer_chart(in_waves, over="s", log=False),
+        figure=Chart(panels=panels),
     )
 
 
@@ -139,6 +147,11 @@ def _largest(transfers: Sequence[Curves], sizes: Sequence[np.ndarray]) -> np.nda
         dict(zip(t.names, size, strict=True)) for t, size in zip(transfers, sizes, strict=True)
     ]
     return np.array([max(row.get(name, 0.0) for row in named) for name in transfers[0].names])
+
+
+def _title(item: Curves, name: str, per: str) -> str:
+    unit = display_unit(item.units[item.names.index(name)])[0]
+    return f"{panel_label(name)} [{unit}/{per}]"
 
 
 def _bode(transfers: Sequence[Curves], channels: Sequence[str], per: str) -> tuple[Chart, str]:
