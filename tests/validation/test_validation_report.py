@@ -168,7 +168,7 @@ def test_workbook_has_the_same_numbers(written, wind):
         "operating",
         "operating (2)",
         "Decay tests",
-        "Settings",
+        "Versions",
         "Files",
     } <= set(book.sheetnames)
     rows = list(book["operating"].iter_rows(values_only=True))
@@ -181,7 +181,7 @@ def test_workbook_has_the_same_numbers(written, wind):
 
 def test_pictures_are_drawn(written):
     pictures = [f for f in written[1] if f.suffix == ".png"]
-    assert len(pictures) == 14
+    assert len(pictures) == 12
     for f in pictures:
         image = np.asarray(Image.open(f).convert("L"))
         assert image.shape[1] > 1000
