@@ -1,8 +1,9 @@
 """The public names of fowtio. `fowtio/__init__.py` imports each one when it is first used."""
 
+from fowtio.analysis.build_farm import build_farm as build_farm
 from fowtio.analysis.farm.model import Farm as Farm
 from fowtio.analysis.farm.model import Floater as Floater
-from fowtio.analysis.farm.model import build_farm as build_farm
+from fowtio.analysis.load_case import LoadCase as LoadCase
 from fowtio.analysis.model import Model as Model
 from fowtio.analysis.results import LoadCaseResult as LoadCaseResult
 from fowtio.calibration.calibrate import calibrate as calibrate
@@ -54,7 +55,6 @@ from fowtio.study.case import Study as Study
 from fowtio.study.case import load as load
 from fowtio.study.load_case_table import Conditions as Conditions
 from fowtio.study.load_case_table import read_load_cases as read_load_cases
-from fowtio.study.load_cases import LoadCase as LoadCase
 from fowtio.study.optimisation import load_optimisation as load_optimisation
 from fowtio.study.parts import Coefficient as Coefficient
 from fowtio.study.references import Reference as Reference

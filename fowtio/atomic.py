@@ -399,3 +399,9 @@ def _remove_empty(folders: Iterable[Path]) -> None:
     for folder in folders:
         with suppress(OSError):
             folder.rmdir()
+
+
+def slug(text: str) -> str:
+    """Return a text in the characters of a file name."""
+    text = text.replace(".", "p").replace("°", "deg")
+    return re.sub(r"[^A-Za-z0-9]+", "_", text).strip("_").lower() or "unnamed"

@@ -19,8 +19,8 @@ from hypothesis import HealthCheck, settings
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.frequencies import load_case_grid
+from fowtio.analysis.study_points import assemble_study
 from fowtio.results.study_results import LabelledResult
 from model.conventions import PLATFORM_DOFS
 from model.drag.elements import DragMembers, no_drag

@@ -23,7 +23,8 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import Assembly, assemble_study
+from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.study_points import assemble_study
 from fowtio.report.table import Table, columns
 from fowtio.validation.decay import compare_decay
 from model.mooring.system import mooring_state

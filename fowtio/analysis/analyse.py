@@ -19,13 +19,13 @@ import numpy as np
 from fowtio.analysis.assembly import Assembly, assemble_model
 from fowtio.analysis.batches import Batch, batches
 from fowtio.analysis.excitation import batch_excitation
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.locked_rotors import covering_locked_rotors, locked_rotor_cases
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.progress import log
-from fowtio.study.load_cases import LoadCase
 from model.dynamics.excitation import Excitation
 from model.dynamics.force import ConstantMatrices, widen
 from model.dynamics.settings import Settings

@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import cached_property
-from pathlib import Path
 
-from fowtio.analysis.build import build
+from fowtio.analysis.load_case import SAME_SPEED, LoadCase, point_label
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, operating_points
 from fowtio.errors import ModelError, require_type
-from fowtio.report.quantities import point_label
-from fowtio.study.case import Study, load
-from fowtio.study.load_cases import SAME_SPEED, LoadCase
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
@@ -96,21 +92,6 @@ def named_case(cases: Sequence[LoadCase], name: str) -> LoadCase:
     raise ModelError(f"no load case is named {name!r}; there are {names}")
 
 
-def assemble_study(
-    study: Study, *, cases: Sequence[LoadCase] | None = None, speeds: Sequence[float] | None = None
-) -> Assembly:
-    """Read a study, and assemble its model at its own load cases or at others.
-
-    For `speeds` [m/s], see `cases_at_speeds`.
-    """
-    model = build(study if cases is None else replace(study, states=tuple(cases)))
-    assert model.source is not None
-    cases = model.source.load_cases
-    if speeds is not None:
-        cases = cases_at_speeds(cases, speeds)
-    return assemble_model(model, cases, study.settings)
-
-
 def assemble_model(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Assembly:
     """Compute the operating points of load cases; see `operating_points` for the errors."""
     return Assembly(model=model, settings=settings, cases=(), points=()).with_cases(cases)
@@ -145,18 +126,3 @@ def cases_at_speeds(cases: Sequence[LoadCase], speeds: Sequence[float]) -> tuple
     """Return one operating load case at each wind speed [m/s]; a steady one where there is none."""
     known = {case.wind_speed: case for case in cases if case.parked is None}
     return tuple(known.get(speed) or steady_case(speed) for speed in speeds)
-
-
-def check_study(path: Study | str | Path) -> Assembly:
-    """Read a study or deck, and assemble it at its load cases and at all its linearisations.
-
-    Raises
-    ------
-    FowtioError
-        For input that cannot be used.
-    """
-    study = path if isinstance(path, Study) else load(path)
-    assembly = assemble_study(study)
-    used = {case.wind_speed for case in assembly.cases if case.parked is None}
-    unused = [steady_case(e.wind_speed) for e in study.linearisations if e.wind_speed not in used]
-    return replace(assembly.with_cases([*assembly.cases, *unused]), cases=assembly.cases)

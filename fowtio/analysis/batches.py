@@ -11,11 +11,11 @@ import numpy as np
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.excitation import wave_drift
 from fowtio.analysis.frequencies import load_case_grid, sea_edges
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.member_qtf import reference_sea
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.rotor_simulation import rotor_simulations
-from fowtio.study.load_cases import LoadCase
 from model.dynamics.excitation import wave_headings
 from model.dynamics.settings import Settings
 from model.hydro.qtf import QTF

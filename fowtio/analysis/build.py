@@ -10,7 +10,8 @@ import numpy as np
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.coefficients import coefficient_problems, damping_fields, with_drag
-from fowtio.analysis.model import Model, ModelOptions, Source
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model, ModelOptions
 from fowtio.analysis.parts import (
     given,
     missing_inputs,
@@ -39,7 +40,7 @@ from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
 from fowtio.study.case import Study
 from fowtio.study.deck_case import deck_load_case
-from fowtio.study.load_cases import LoadCase
+from fowtio.study.source import Source
 from model.aero.parked import Parked
 from model.conventions import PLATFORM_DOFS
 from model.design.damage import power_cables

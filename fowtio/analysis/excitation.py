@@ -7,10 +7,10 @@ from dataclasses import replace
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.member_qtf import drift_of_members
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.study.load_cases import LoadCase
 from model.dynamics.excitation import Excitation
 from model.environment.sea import directional_spectrum
 from model.hydro.qtf import QTF, RELATIVE_STEP

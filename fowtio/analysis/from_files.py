@@ -11,7 +11,7 @@ from typing import Any
 
 from fowtio.analysis.parts import MOORINGS, missing_inputs
 from fowtio.analysis.turbine.lin_files import LinFiles
-from fowtio.atomic import write_file
+from fowtio.atomic import slug, write_file
 from fowtio.deck.turbine.elastodyn import ELASTODYN
 from fowtio.errors import FormatError, FowtioError
 from fowtio.files.registry import recognise
@@ -22,7 +22,6 @@ from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.output import OPENFAST_OUT
-from fowtio.report.quantities import slug
 from fowtio.study.case import STUDY_FILE, LinearisationEntry, Study
 from fowtio.study.from_deck import TURBULENCE, find_linearisations, linearisation_rows, paths_below
 from fowtio.study.parts import Parts

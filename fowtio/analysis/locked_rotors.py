@@ -13,9 +13,9 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.analysis.batches import Batch
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.study.load_cases import LoadCase
 from model.aero.parked import Parked
 from model.loads.statistics import Statistics, statistics
 

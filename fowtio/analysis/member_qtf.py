@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from pathlib import Path
 
 import numpy as np
 
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation, wave_headings
@@ -84,13 +82,6 @@ def drift_of_members(
         band=(0.0, np.inf),
         source=f"the members of the hull, with {of_file}",
     )
-
-
-def write_member_drift(drift: QTF, hydro: HydroCoefficients, path: Path) -> None:
-    """Write the QTF of `drift_of_members` as a WAMIT .12d file, at every second frequency."""
-    assert drift.transfer is not None
-    transfer = drift.transfer[:, ::2, ::2] / (hydro.density * hydro.gravity)
-    write_wamit_second_order(path, drift.omega[::2], drift.heading, transfer)
 
 
 def _take_horizontal(forces: np.ndarray, omega: np.ndarray, mean: QTF, heading: float) -> None:

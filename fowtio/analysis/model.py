@@ -5,30 +5,26 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
-from pathlib import Path
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from fowtio.alerts import Alert, require_plausible
+from fowtio.alerts import require_plausible
 from fowtio.analysis import validity
+from fowtio.analysis.load_case import Operation
 from fowtio.analysis.turbine_point import TurbinePoint
-from fowtio.deck.account.entries import Entry
-from fowtio.deck.deck import Deck
-from fowtio.deck.masses import joined
 from fowtio.errors import ModelError
-from fowtio.formats.openfast.rotor_table import RotorTable
-from fowtio.study.case import ALL_DOFS, WIND_SPECTRA, Study
-from fowtio.study.load_cases import LoadCase, Operation
 from model.aero.aerodynamics import Aerodynamics
 from model.aero.parked import Parked
+from model.aero.performance import RotorTable
 from model.conventions import PLATFORM_DOFS, freeze
 from model.describe import brief_repr
 from model.drag.elements import DragMembers, no_drag
 from model.drag.linearisation import DRAG_MODELS
 from model.drag.surface import SurfaceDrag
 from model.dynamics.force import ConstantMatrices, Force, force_problems
+from model.dynamics.rigid_body import RigidBody, joined
 from model.dynamics.settings import Settings
 from model.environment.current import Current
 from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
@@ -38,14 +34,18 @@ from model.loads.sections import ExtraOutputs
 from model.mooring.system import MooringSystem
 from model.rotor.controller import RotorController
 from model.rotor.schedule import RotorSchedule
-from model.strip.members import Members
 from model.structure.blade import Blade
 from model.structure.dampers import Damper
 from model.structure.tower import TOWER_MODES, Tower
-from model.structure.turbine import Drivetrain, RigidBody, Rotor, TurbineStructure, YawBearing
+from model.structure.turbine import Drivetrain, Rotor, TurbineStructure, YawBearing
 from model.values import changed, differences, leaves
 
+if TYPE_CHECKING:  # the analysis only passes the source on
+    from fowtio.study.source import Source
+
 NAME_ELASTODYN = "name ElastoDyn's input file (EDFile) or a Deck in the study"
+WIND_SPECTRA = ("kaimal", "von_karman", "api")
+ALL_DOFS = ("all",)
 
 
 class TurbineModel(Protocol):
@@ -89,42 +89,6 @@ class ModelOptions:
         ):
             if (value := getattr(self, name)) not in choices:
                 raise ModelError(f"{name} is {value!r}, expected one of {', '.join(choices)}")
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class Source:
-    """Provenance of a model, for reports and checks of the files. No result depends on it.
-
-    Attributes
-    ----------
-    deck : Deck or None
-        None for a study of single files.
-    members : Members
-        From which the drag elements were computed.
-    original : Model
-        The model as it was read.
-    load_cases : tuple of LoadCase
-        Those of the study or, if it has none, the sea and wind of the deck.
-    notes : tuple of str or Alert
-        Assumptions that were made when the files were read.
-    inputs : tuple of Entry
-        The state of every input of the deck and of the mooring file.
-    """
-
-    study: Study
-    deck: Deck | None
-    members: Members
-    original: Model
-    load_cases: tuple[LoadCase, ...]
-    notes: tuple[str | Alert, ...] = ()
-    inputs: tuple[Entry, ...] = ()
-
-    __repr__ = brief_repr
-
-    @property
-    def mooring_path(self) -> Path | None:
-        """The mooring file of the study, or else that of the deck."""
-        return self.study.parts.mooring or (self.deck.mooring_path if self.deck else None)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -10,7 +10,8 @@ from functools import cached_property
 import numpy as np
 
 from fowtio.alerts import Alert
-from fowtio.analysis.model import Model, TurbineModel
+from fowtio.analysis.load_case import SAME_SPEED, LoadCase, Operation, case_label, point_label
+from fowtio.analysis.model import ALL_DOFS, Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.parked import ParkedTurbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
@@ -18,12 +19,8 @@ from fowtio.analysis.turbine.turbulence import in_turbulence, with_gradients, wi
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
 from fowtio.cache import content_key, kept
-from fowtio.deck.hydro import EXCITATION_OFF
 from fowtio.errors import CaseError, ModelError, OperatingPointError, Problem
 from fowtio.progress import log
-from fowtio.report.quantities import point_label
-from fowtio.study.case import ALL_DOFS
-from fowtio.study.load_cases import SAME_SPEED, LoadCase, Operation
 from model.aero.performance import rotor_derivatives
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.describe import brief_repr
@@ -36,7 +33,7 @@ from model.environment.current import Current, current_velocity
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
-from model.hydro.coefficients import headings_cover
+from model.hydro.coefficients import EXCITATION_OFF, headings_cover
 from model.loads.channels import (
     MOTION_CHANNELS,
     ROTOR_CHANNELS,
@@ -357,11 +354,6 @@ def _in_load_case(case: LoadCase) -> Iterator[None]:
     except OperatingPointError as error:
         remedy = "Below cut-in and above cut-out, set Turbine to parked."
         raise ModelError(f"{case_label(case)}: {error}. {remedy}") from None
-
-
-def case_label(case: LoadCase) -> str:
-    """Return a load case as error messages name it."""
-    return f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
 
 
 def _operating_point(model: Model, case: LoadCase, settings: Settings) -> OperatingPoint:

@@ -27,10 +27,10 @@ from fowtio.study.case import STUDY_FILE, Study
 from fowtio.study.form import Value
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices
+from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.mooring.system import MooringSystem
 from model.strip.members import Members
-from model.structure.turbine import RigidBody
 
 MOORINGS: dict[Format, Callable[..., MooringSystem]] = {
     MAP: map_mooring,

@@ -20,10 +20,9 @@ from fowtio.analysis.frequencies import (
     load_case_grid,
     response_peaks,
 )
-from fowtio.analysis.operating_point import case_label
+from fowtio.analysis.load_case import LoadCase, case_label
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
-from fowtio.study.load_cases import LoadCase
 from model.frequencies import Peak
 from model.system.response import Response
 

@@ -9,9 +9,9 @@ from functools import cached_property
 import numpy as np
 
 from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.frequencies import Peak

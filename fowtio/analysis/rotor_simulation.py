@@ -14,6 +14,7 @@ from typing import Any, cast
 import numpy as np
 
 from fowtio.analysis.frequencies import load_case_grid
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import point_channels
@@ -21,7 +22,6 @@ from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.cache import content_key, stored
 from fowtio.errors import ModelError
 from fowtio.progress import log
-from fowtio.study.load_cases import LoadCase
 from model.drag.linearisation import linear_drag_model
 from model.dynamics.excitation import calm, wave_headings
 from model.dynamics.settings import Settings

@@ -11,9 +11,9 @@ import numpy as np
 from fowtio.analysis.analyse import batch_response, batch_results
 from fowtio.analysis.batches import Batch
 from fowtio.analysis.excitation import case_excitation, wave_drift
+from fowtio.analysis.load_case import LoadCase, case_label
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import (
-    case_label,
     check_headings,
     design_points,
     turbine_model,
@@ -24,7 +24,6 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.parked import ParkedTurbine
 from fowtio.errors import ModelError
-from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 from model.loads.channels import stack_outputs
 from model.loads.statistics import statistics

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from fowtio.analysis.load_case import EXTREME, LoadCase, Operation
 from fowtio.analysis.model import ModelOptions
-from fowtio.study.load_cases import EXTREME, LoadCase, Operation
 from model.dynamics.settings import Settings
 from model.environment.wind import WindState, turbulence_sigma
 from model.environment.wind_grid import WindGrid

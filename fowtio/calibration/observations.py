@@ -12,10 +12,10 @@ from scipy.signal import periodogram
 
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, steady_case
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.series.channels import WAVE
 from fowtio.formats.series.record import MEAN_REMOVED, PLATFORM
-from fowtio.study.load_cases import LoadCase
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import negligible
 from fowtio.validation.decay import DOF_OF, DecayComparison, channel_decay

@@ -12,6 +12,7 @@ from weakref import WeakKeyDictionary
 
 from fowtio.alerts import INFO, Alert, by_severity, require_plausible
 from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
@@ -30,7 +31,6 @@ from fowtio.checks import (
 from fowtio.checks.inputs import input_alerts
 from fowtio.checks.registry import run_checks
 from fowtio.checks.results import require_stable
-from fowtio.study.load_cases import LoadCase, Operation
 from fowtio.study.site import Site
 from model.dynamics.settings import Settings
 

@@ -10,6 +10,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, is_aeroelastic, turbine_table
 from fowtio.analysis.results import LoadCaseResult
@@ -17,8 +18,7 @@ from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.wind import shear_exponent
 from fowtio.checks.hull import basin_scale
 from fowtio.checks.registry import Finding, check
-from fowtio.formats.openfast.rotor_table import RotorTable
-from fowtio.study.load_cases import LoadCase
+from model.aero.performance import RotorTable
 from model.conventions import PLATFORM_DOFS
 from model.drag.elements import steady_drag
 from model.dynamics.excitation import wave_headings

@@ -8,11 +8,11 @@ from dataclasses import replace
 from fowtio.alerts import INFO, WARNING, Alert, by_severity
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint
 from fowtio.analysis.farm.model import Farm
+from fowtio.analysis.load_case import LoadCase
 from fowtio.checks import loads_alerts, model_alerts, note
 from fowtio.checks.inputs import entry_alerts
 from fowtio.checks.registry import run_checks
 from fowtio.checks.results import SLACK_REMEDY, slack_lines
-from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 
 _OF_MOORINGS = ("anchors", "mooring_depth", "constants", "fairleads", "line_properties")

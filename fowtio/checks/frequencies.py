@@ -9,6 +9,7 @@ import numpy as np
 from fowtio.alerts import ERROR, INFO, WARNING
 from fowtio.analysis.analyse import added_damping
 from fowtio.analysis.frequencies import ALERT_TOLERANCE, default_range, excited_spectra, resonances
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
@@ -16,7 +17,6 @@ from fowtio.checks.hull import basin_scale
 from fowtio.checks.registry import Finding, check
 from fowtio.checks.results import DAMPING_MARGIN
 from fowtio.report.quantities import compared_channels
-from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, moments, wave_spectrum
 from model.frequencies import integration_weights

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from fowtio.alerts import INFO, WARNING, Alert
-from fowtio.analysis.model import Model, Source
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.analysis.operating_point import is_aeroelastic, turbine_model, turbine_table
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.deck.account.entries import UNKNOWN, UNREAD, Entry
 from fowtio.deck.account.rules import NO_EFFECT, NOT_MODELLED, PARTS, ROTOR_MODES, USED
-from fowtio.study.case import ALL_DOFS
-from fowtio.study.load_cases import LoadCase
+from fowtio.study.source import Source
 from model.structure.blade import BLADE_MODES
 
 _WARNINGS = {  # by state: code, start of the message, remedy

@@ -178,7 +178,7 @@ def check(
     For a study or deck, it lists the contributions to the equation of motion and the assumptions.
     For other files, it lists format, contents and problems.
     """
-    from fowtio.analysis.assembly import check_study
+    from fowtio.analysis.study_points import check_study
     from fowtio.results.report.assembly import check_document
     from fowtio.study.case import load
 

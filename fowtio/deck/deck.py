@@ -14,7 +14,7 @@ from fowtio.deck.account.entries import Entry, account, omissions
 from fowtio.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
 from fowtio.deck.inflowwind import INFLOWWIND, HubWind, InflowWind, read_inflowwind
 from fowtio.deck.layouts import ELASTODYN_MAIN, PRIMARY, TOWER
-from fowtio.deck.masses import from_origin, joined, with_controls
+from fowtio.deck.masses import from_origin, with_controls
 from fowtio.deck.seastate import SEASTATE, DeckSea, deck_sea, on_current, read_seastate
 from fowtio.deck.subdyn import read_subdyn
 from fowtio.deck.turbine.condition import Condition, read_condition
@@ -29,11 +29,12 @@ from fowtio.formats.openfast.input import InputFile, gives, misplaced, read_inpu
 from fowtio.formats.recording import recording
 from model.conventions import weight_stiffness
 from model.describe import brief_repr
+from model.dynamics.rigid_body import RigidBody, joined
 from model.mooring.system import MooringSystem
 from model.strip.drag import drag_members
 from model.strip.inertia import inertia_elements
 from model.strip.members import ballast_body, growth_body
-from model.structure.turbine import RigidBody, YawBearing
+from model.structure.turbine import YawBearing
 from model.values import changed
 
 _REFUSED = {

@@ -17,6 +17,8 @@ from fowtio.formats.hydro.wamit import read_wamit
 from fowtio.formats.openfast.input import read_input
 from model.hydro.bodies import superposed
 from model.hydro.coefficients import (
+    EXCITATION_OFF,
+    SAME_WATER,
     HydroCoefficients,
     Note,
     infinite_added_mass,
@@ -25,9 +27,7 @@ from model.hydro.coefficients import (
 )
 from model.strip.inertia import inertia_elements
 
-EXCITATION_OFF = Note("the wave excitation is switched off, as in OpenFAST (ExctnMod 0)")
 _UNITS = {"density": "kg/m3", "gravity": "m/s2", "depth": "m"}
-SAME_WATER = 0.01  # of density, gravity and depth: coefficients are proportional to the first two
 
 
 def deck_hydro(deck: Deck, path: Path | None = None, **options) -> HydroCoefficients:

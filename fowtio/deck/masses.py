@@ -8,21 +8,9 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.deck.turbine.servodyn import StructuralControl
+from model.dynamics.rigid_body import RigidBody, joined
 from model.structure.tower import Tower
-from model.structure.turbine import RigidBody, Rotor, TurbineStructure
-
-
-def joined(bodies: Sequence[RigidBody]) -> RigidBody:
-    """Return several rigid bodies as one."""
-    mass = sum(body.mass for body in bodies)
-    if mass == 0:
-        return bodies[0]
-    centre = np.sum([body.mass * body.centre for body in bodies], axis=0) / mass
-    inertia = np.zeros((3, 3))
-    for body in bodies:
-        arm = body.centre - centre
-        inertia += body.inertia + body.mass * ((arm @ arm) * np.eye(3) - np.outer(arm, arm))
-    return RigidBody(mass=mass, centre=centre, inertia=inertia)
+from model.structure.turbine import Rotor, TurbineStructure
 
 
 def from_origin(

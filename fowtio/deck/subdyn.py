@@ -10,12 +10,11 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.deck.layouts import with_distinct_names
-from fowtio.deck.masses import joined
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, Table, gives, read_input
 from model.conventions import rotation
-from model.structure.turbine import RigidBody
+from model.dynamics.rigid_body import RigidBody, joined
 
 _MEMBERS = "MemberID MJointID1 MJointID2 MPropSetID1 MPropSetID2 MType? MSpin=COSMID?"
 

@@ -25,9 +25,9 @@ from fowtio.study.writing import form_text
 from model.design.floater import Floater
 from model.design.hull import Member
 from model.design.rope_moorings import SEGMENT
+from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import HydroCoefficients
 from model.mooring.system import MooringSystem
-from model.structure.turbine import RigidBody
 
 _MAX_SEGMENTS = 20  # of a line in MoorDyn
 WHITE_NOISE = {  # the first load case of a study; 2 m²/Hz over 0.195 Hz

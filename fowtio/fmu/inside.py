@@ -12,6 +12,7 @@ import numpy as np
 
 from fowtio.analysis.analyse import with_rotor
 from fowtio.analysis.excitation import batch_excitation
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
@@ -35,7 +36,6 @@ from fowtio.fmu.tables import (
 )
 from fowtio.linear.fit import SolvedCase, solved_case
 from fowtio.linear.waves import separation, with_headings
-from fowtio.study.load_cases import LoadCase
 from model.conventions import PLATFORM_DOFS
 from model.drag.drift_damping import damped
 from model.drag.linearisation import linear_drag_model

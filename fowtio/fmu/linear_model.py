@@ -11,6 +11,7 @@ import numpy as np
 from fowtio.alerts import require_plausible
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, OperatingPoint, assemble_model
+from fowtio.analysis.load_case import SAME_SPEED, LoadCase
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import assembly_alerts, require_stable
 from fowtio.errors import ModelError
@@ -20,7 +21,6 @@ from fowtio.fmu.omissions import has_waves, jonswap_sea
 from fowtio.fmu.tables import Inside
 from fowtio.linear.fit import SolvedCase, fitting_settings, solved_case
 from fowtio.linear.waves import check_headings, separation
-from fowtio.study.load_cases import SAME_SPEED, LoadCase
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.environment.sea import wave_spectrum

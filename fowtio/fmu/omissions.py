@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from fowtio.alerts import INFO, WARNING, Alert
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.fmu.description import SEAS
-from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 
 

@@ -9,6 +9,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert, counted
+from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import write_file
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.lifetime.fatigue.study import FatigueStudy
@@ -20,7 +21,7 @@ from fowtio.report.document import Document, Section, Verbatim
 from fowtio.report.quantities import ROTOR_LOADS
 from fowtio.report.table import Table, table_of
 from fowtio.study.case import STUDY_FILE, Study
-from fowtio.study.load_cases import LOAD_CASES, LoadCase, load_case_row
+from fowtio.study.load_cases import LOAD_CASES, load_case_row
 from fowtio.study.references import REFERENCE_TABLES
 from fowtio.study.writing import EditedFile, form_text
 from model.environment.sea import SeaState, equivalent_sea

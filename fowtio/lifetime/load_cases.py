@@ -14,11 +14,10 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert, counted
+from fowtio.analysis.load_case import LoadCase, parked_label
 from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
-from fowtio.report.quantities import parked_label
-from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.aero.parked import Parked
 from model.conventions import HOURS_PER_YEAR

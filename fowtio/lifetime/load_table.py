@@ -10,12 +10,12 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.alerts import ERROR, INFO, Alert, counted, require_plausible
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.checks import input_alerts, table_alerts
 from fowtio.errors import ModelError
 from fowtio.lifetime.moorings.line_loads import MooringLoads
 from fowtio.lifetime.streaming import Row, Work, solve_rows
-from fowtio.study.load_cases import LoadCase
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.dynamics.settings import Settings

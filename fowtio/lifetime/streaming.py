@@ -17,6 +17,7 @@ import numpy as np
 from fowtio.alerts import Alert, has_errors, require_plausible
 from fowtio.analysis.analyse import iter_results
 from fowtio.analysis.assembly import Assembly, assemble_model
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings
 from fowtio.atomic import inside
@@ -32,7 +33,6 @@ from fowtio.lifetime.moorings.line_loads import (
     mooring_loads,
 )
 from fowtio.parallel import run_pieces
-from fowtio.study.load_cases import LoadCase
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.loads.statistics import Statistics

@@ -11,6 +11,7 @@ import numpy as np
 from fowtio.alerts import by_severity, concerning, require_plausible
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_model, named_case
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import assembly_alerts
@@ -25,7 +26,6 @@ from fowtio.progress import entry_point
 from fowtio.results.study_model import build
 from fowtio.results.study_results import StudyResults
 from fowtio.study.case import Study
-from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 from model.loads.channels import ChannelResponse, LinearOutputs
 from model.reduce.equations import SENSED, WINDS, LinearEquations

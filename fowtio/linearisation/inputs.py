@@ -11,7 +11,6 @@ import numpy as np
 
 from fowtio.atomic import copy_path, inside, write_file
 from fowtio.deck.deck import Deck
-from fowtio.deck.masses import joined
 from fowtio.errors import ModelError
 from fowtio.formats.mooring.map import write_map
 from fowtio.formats.openfast.edit import (
@@ -27,9 +26,9 @@ from fowtio.formats.text import number, read_text
 from fowtio.validation.openfast.forms import FORMS, form
 from fowtio.validation.openfast.input_files import MAIN, STRUCTURAL_CHANNELS
 from model.dynamics.force import ConstantMatrices
+from model.dynamics.rigid_body import RigidBody, joined
 from model.mooring.system import mooring_state
 from model.strip.members import ballast_body
-from model.structure.turbine import RigidBody
 
 ED, AERO, INFLOW, SERVO, HYDRO, SEA = (
     f"{module}.dat" for module in ("ED", "Aero", "Inflow", "Servo", "Hydro", "SeaSt")

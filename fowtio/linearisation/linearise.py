@@ -14,6 +14,7 @@ from fowtio import __version__
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.assembly import assemble_model, steady_case
 from fowtio.analysis.build import build
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.atomic import inside, move_file, remove_file, work_folder, write_file
@@ -27,7 +28,7 @@ from fowtio.linearisation.trim import Job, Trim, springs, trim_and_linearise
 from fowtio.parallel import workers
 from fowtio.progress import entry_point
 from fowtio.study.case import STUDY_FILE, Study, load
-from fowtio.study.load_cases import LoadCase, load_case_row
+from fowtio.study.load_cases import load_case_row
 from fowtio.study.writing import form_text
 from fowtio.validation.openfast import runs
 from fowtio.validation.openfast.changes import Change

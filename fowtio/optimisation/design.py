@@ -9,6 +9,7 @@ from functools import cached_property
 import numpy as np
 
 from fowtio.analysis.analyse import analyse
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.variants import analyse_designs, can_batch
@@ -20,7 +21,6 @@ from fowtio.lifetime.fatigue.study import tower_fatigue, tower_section
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.line_loads import mooring_loads
 from fowtio.optimisation.hull_model import model_of
-from fowtio.study.load_cases import LoadCase
 from fowtio.study.optimisation import OptimisationStudy
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.describe import brief_repr

@@ -15,6 +15,7 @@ import numpy as np
 
 from fowtio import __version__
 from fowtio.analysis.build import build
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, safe_name, write_file
 from fowtio.errors import ModelError
@@ -23,7 +24,7 @@ from fowtio.floater.deck_writer import DeckPlan, write_deck
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.optimisation.design import Design, Foundation, fatigue_settings
 from fowtio.study.case import load
-from fowtio.study.load_cases import LoadCase, load_case_row
+from fowtio.study.load_cases import load_case_row
 from fowtio.study.optimisation import SEARCH_SETTINGS, OptimisationStudy
 from model.design.hull import Hull
 from model.design.space import DesignSpace, DesignVariable

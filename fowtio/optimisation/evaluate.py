@@ -11,10 +11,10 @@ from itertools import groupby
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import CaseError, FowtioError
 from fowtio.optimisation.design import Design, analyse_together
 from fowtio.optimisation.design_model import DesignModel
-from fowtio.study.load_cases import LoadCase
 from fowtio.study.optimisation import OptimisationStudy
 from model.design.quantities import LIFE, RESPONSE, Constraint, Evaluation, level_of, split_name
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import copy_path, write_file
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
@@ -26,7 +27,6 @@ from fowtio.floater.turbine import MATRICES, ten_megawatt_floater, turbine_folde
 from fowtio.optimisation.design import Foundation
 from fowtio.optimisation.design_model import DesignModel, SearchEffort
 from fowtio.resources import case_folder
-from fowtio.study.load_cases import LoadCase
 from model.design.families import oc4
 from model.design.hull import Hull
 from model.design.lines import length_for_stiffness, straight_distance

@@ -9,7 +9,6 @@ from pathlib import Path
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.aero.parked import Parked
 from model.dynamics.settings import Settings
 from model.loads.fatigue import BLADE_EXPONENT, STEEL_EXPONENT
 
@@ -130,20 +129,6 @@ def panel_label(name: str) -> str:
     return _CHANNELS[name][1] if name in _CHANNELS else channel_label(name)
 
 
-def point_label(speed: float, parked: Parked | None = None) -> str:
-    """Return the label of the operating point at a wind speed [m/s]."""
-    if not speed:
-        return "parked, no wind"
-    return f"{speed:.4g} m/s" + (f", {parked_label(parked)}" if parked else "")
-
-
-def parked_label(parked: Parked) -> str:
-    """Return whether a rotor is locked or idles, and its yaw error."""
-    error = np.degrees(parked.yaw_error)
-    name = "idling" if parked.idling else "parked"
-    return f"{name}, yaw error {error:.3g}°".replace("-", "−") if error else name
-
-
 def squared(unit: str) -> str:
     """Return the square of a unit."""
     return f"({unit})²" if " " in unit or "/" in unit else f"{unit}²"
@@ -152,12 +137,6 @@ def squared(unit: str) -> str:
 def tension_channels(names: Sequence[str]) -> list[int]:
     """Return the indices of the fairlead tensions among channel names."""
     return [k for k, name in enumerate(names) if _TENSION.fullmatch(name)]
-
-
-def slug(text: str) -> str:
-    """Return a text in the characters of a file name."""
-    text = text.replace(".", "p").replace("°", "deg")
-    return re.sub(r"[^A-Za-z0-9]+", "_", text).strip("_").lower() or "unnamed"
 
 
 def unique_labels(paths: Sequence[str | Path]) -> list[str]:

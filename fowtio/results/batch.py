@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from fowtio.analysis.farm.model import build_farm
+from fowtio.analysis.build_farm import build_farm
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import CaseError, FowtioError, Problem
 from fowtio.progress import prefixed

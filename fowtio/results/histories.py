@@ -9,8 +9,8 @@ import numpy as np
 
 from fowtio.alerts import WARNING, Alert, concerning, require_plausible
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.study_points import assemble_study
 from fowtio.atomic import safe_name
 from fowtio.checks import all_alerts, assembly_alerts
 from fowtio.errors import ModelError

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.analysis.model import Model, Source
+from fowtio.analysis.model import Model
 from fowtio.floater.scene import Scene
 from fowtio.floater.scene_hull import (
     HullShape,
@@ -17,6 +17,7 @@ from fowtio.floater.scene_hull import (
     outline_hull,
 )
 from fowtio.floater.scene_panels import displaced_volume, joined
+from fowtio.study.source import Source
 from model.conventions import about_axis
 
 _MOST_OF_THE_HULL = 0.7  # of the displaced volume; members with less are drag elements only

@@ -10,12 +10,12 @@ from typing import Any
 
 from fowtio.analysis.assembly import Assembly, as_assembly, cases_at_speeds
 from fowtio.analysis.build import build as read_model
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.checks import assembly_alerts
 from fowtio.errors import require_type
 from fowtio.progress import entry_point
 from fowtio.study.case import Study, load
-from fowtio.study.load_cases import LoadCase
 
 
 class StudyModel(Model):

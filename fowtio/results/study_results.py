@@ -11,6 +11,7 @@ import xarray as xr
 from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, as_assembly, assemble_model
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.checks import assembly_alerts, loads_alerts
@@ -25,7 +26,6 @@ from fowtio.results.histories import synthesised_series
 from fowtio.results.labelled import Labelled
 from fowtio.results.study_model import build
 from fowtio.study.case import Study
-from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 

@@ -19,6 +19,7 @@ import numpy as np
 import xarray as xr
 
 from fowtio.alerts import ERROR
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.locked_rotors import locked_rotors
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
@@ -31,7 +32,6 @@ from fowtio.report.quantities import compared_channels
 from fowtio.report.terminal import progress_line
 from fowtio.results.labelled import STATISTIC_KEYS
 from fowtio.results.study_results import analyse
-from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.statistics import ESTIMATES, Statistics, stack

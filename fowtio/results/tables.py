@@ -7,8 +7,10 @@ from collections.abc import Sequence
 import numpy as np
 
 from fowtio.analysis.assembly import Assembly, OperatingPoint
+from fowtio.analysis.load_case import LoadCase, point_label
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.atomic import slug
 from fowtio.report.quantities import (
     LOAD_UNITS,
     WORST_DIRECTION,
@@ -17,13 +19,10 @@ from fowtio.report.quantities import (
     del_note,
     display_unit,
     dof_label,
-    point_label,
-    slug,
     tension_channels,
 )
 from fowtio.report.table import ROW, Column, Table, columns
 from fowtio.study.case import SETTINGS
-from fowtio.study.load_cases import LoadCase
 from model.conventions import dof_unit
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings

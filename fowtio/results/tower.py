@@ -39,6 +39,7 @@ from fowtio.report.table import ROW, Table, columns
 from fowtio.study.case import load
 from model.conventions import STANDARD_GRAVITY
 from model.describe import brief_repr
+from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import infinite_added_mass
 from model.mooring.system import mooring_state
 from model.structure.matrices import rotor_nacelle
@@ -51,7 +52,7 @@ from model.structure.tower_fe import (
     fit_polynomials,
     with_modes,
 )
-from model.structure.turbine import RigidBody, TurbineStructure, platform_matrices
+from model.structure.turbine import TurbineStructure, platform_matrices
 
 _PARTS = ("always", "platform", "structure", "rigid rotor")  # of the account of inputs
 _MODES = {  # label, and name of the polynomial in ElastoDyn's tower file

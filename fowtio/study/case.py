@@ -11,6 +11,8 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.analysis.load_case import SAME_SPEED, LoadCase
+from fowtio.analysis.model import ALL_DOFS, WIND_SPECTRA
 from fowtio.deck.deck import read_deck
 from fowtio.deck.farm import FARM_SUFFIX
 from fowtio.deck.qtf import DRIFT_USES, SURFACE_DRAG
@@ -33,14 +35,7 @@ from fowtio.study.kinds import (
     numbers,
     opened,
 )
-from fowtio.study.load_cases import (
-    LOAD_CASES,
-    NOISE_BAND,
-    SAME_SPEED,
-    LoadCase,
-    parse_load_cases,
-    read_columns,
-)
+from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, parse_load_cases, read_columns
 from fowtio.study.parts import (
     COEFFICIENTS,
     GEOMETRY,
@@ -64,8 +59,6 @@ from model.structure.blade import BLADE_DOFS
 from model.structure.tower import TOWER_MODES
 
 MASS_SOURCES = ("auto", "lin", "deck")
-WIND_SPECTRA = ("kaimal", "von_karman", "api")
-ALL_DOFS = ("all",)
 IMAGES = {".png": "png", ".jpg": "jpeg", ".jpeg": "jpeg", ".svg": "svg+xml"}
 """Types of images by suffix."""
 _DOFS = (

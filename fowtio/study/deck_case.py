@@ -6,10 +6,10 @@ from collections.abc import Callable, Iterator
 from math import degrees, remainder, tau
 
 from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.deck.deck import Deck
 from fowtio.deck.inflowwind import HubWind
 from fowtio.errors import FormatError
-from fowtio.study.load_cases import LoadCase, Operation
 from model.aero.parked import Parked
 from model.environment.sea import SeaState
 

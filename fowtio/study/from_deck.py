@@ -11,6 +11,7 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.analysis.load_case import SAME_SPEED, Operation
 from fowtio.atomic import write_file
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import FormatError, FowtioError
@@ -20,7 +21,7 @@ from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.text import find_file, find_paths, read_lines
 from fowtio.study.case import STUDY_FILE, LinearisationEntry
 from fowtio.study.deck_case import deck_load_case
-from fowtio.study.load_cases import FROM_DECK, SAME_SPEED, Operation, load_case_row
+from fowtio.study.load_cases import FROM_DECK, load_case_row
 from fowtio.study.writing import form_text
 from model.aero.performance import operating_schedule, rotor_performance
 from model.environment.sea import SeaState

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.alerts import INFO, WARNING, Alert, counted
+from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.metocean.columns import (
     QUANTITIES,
@@ -19,7 +20,7 @@ from fowtio.formats.metocean.columns import (
 )
 from fowtio.formats.text import is_number, number, read_lines
 from fowtio.study.form import REQUIRED, Form, read_table
-from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, TURBULENCE, LoadCase, parse_load_cases
+from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, TURBULENCE, parse_load_cases
 from fowtio.study.scatter_matrix import Rows, is_scatter_matrix, scatter_rows
 from fowtio.study.site import Site
 from model.conventions import HOURS_PER_YEAR

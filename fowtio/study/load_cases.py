@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
 import numpy as np
 
+from fowtio.analysis.load_case import EXTREME, LoadCase
 from fowtio.deck.deck import read_deck
-from fowtio.errors import FormatError, require_type
+from fowtio.errors import FormatError
 from fowtio.formats.text import number as read_number
 from fowtio.formats.text import read_lines
 from fowtio.study.form import Contents, Table, Value
@@ -19,94 +20,10 @@ from model.aero.parked import Parked
 from model.environment.current import Current
 from model.environment.sea import KINDS, SeaState
 
-EXTREME = "ETM-"  # before a turbulence class: the extreme turbulence model of IEC 61400-1
 TURBULENCE_CLASSES = ("A+", "A", "B", "C")
 FROM_REFERENCE = "reference"  # as a spectrum: that of the recorded wave elevation
 FROM_DECK = "deck"  # as a spectrum: the sea of the deck with all its options
 STILL = "still"  # as a current: none, whatever the deck has
-SAME_SPEED = 0.05  # m/s: closer wind speeds are one operating point
-
-
-class Operation(NamedTuple):
-    """The conditions other than the sea state, which determine the operating point."""
-
-    wind_speed: float
-    turbulence: str | float | None = None
-    parked: Parked | None = None
-    current: Current | None = None
-    wind_heading: float = 0.0
-    yaw_error: float = 0.0
-    shear: float | None = None
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class LoadCase:
-    """One sea and wind.
-
-    Attributes
-    ----------
-    wind_speed : float
-        Mean at hub height [m/s]; 0 is calm, with the turbine parked.
-    turbulence : str, float or None
-        IEC class such as "B", or "ETM-B" for the extreme turbulence model; intensity as a
-        fraction; None in steady wind.
-    more_seas : tuple of SeaState
-        Further seas at the same time, such as swell.
-    parked : Parked or None
-        None for a turbine in operation.
-    current : Current or None
-        Steady current; None for that of the deck.
-    wind_heading : float
-        Direction that the wind goes [rad]; the nacelle turns with it, the floater does not.
-    yaw_error : float
-        Angle from the nacelle axis to the wind direction for an operating turbine [rad].
-    shear : float or None
-        Power-law exponent of the wind profile; None for that of the deck.
-    hours : float
-        In a year.
-    safety : float
-        Partial safety factor on the extremes; 0 for a load case that counts for fatigue only.
-    design_case : str
-        Design load case of IEC 61400-3-2 that the load case belongs to.
-    repeated_lines : tuple of int
-        Lines of further rows that have its name without a "+" before it.
-    """
-
-    name: str
-    wind_speed: float
-    turbulence: str | float | None
-    sea: SeaState
-    more_seas: tuple[SeaState, ...] = ()
-    parked: Parked | None = None
-    current: Current | None = None
-    wind_heading: float = 0.0
-    yaw_error: float = 0.0
-    shear: float | None = None
-    hours: float = 0.0
-    safety: float = 1.0
-    design_case: str = ""
-    line: int = 0
-    repeated_lines: tuple[int, ...] = ()
-
-    def __post_init__(self) -> None:
-        for sea in self.seas:
-            require_type("sea", sea, SeaState, "fowtio.SeaState; still water has kind='still'")
-        require_type("parked", self.parked, Parked | None, "fowtio.Parked or None")
-        require_type("current", self.current, Current | None, "fowtio.Current or None")
-        for name in ("wind_speed", "hours", "safety"):
-            if not 0 <= (value := getattr(self, name)) < np.inf:
-                raise ValueError(f"load case {self.name!r}: {name} is {value}, expected 0 or more")
-
-    @property
-    def seas(self) -> tuple[SeaState, ...]:
-        """All seas of the load case."""
-        return (self.sea, *self.more_seas)
-
-    @property
-    def operation(self) -> Operation:
-        """The conditions other than the sea state, which determine the operating point."""
-        inflow = (self.wind_heading, self.yaw_error, self.shear) if self.wind_speed else ()
-        return Operation(self.wind_speed, self.turbulence, self.parked, self.current, *inflow)
 
 
 def turbulence_kind(classes: Sequence[str], intensity: Kind) -> Kind:

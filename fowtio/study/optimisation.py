@@ -9,6 +9,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import FowtioError
 from fowtio.formats.text import find_file, is_number
 from fowtio.formats.text import number as read_number
@@ -17,7 +18,7 @@ from fowtio.study.cost import CostFile, read_cost
 from fowtio.study.form import Contents, Form, Table, Value, entries, entry, read_form
 from fowtio.study.hull import hull_dimensions
 from fowtio.study.kinds import FILE, FLAG, TEXT, WORDS, Kind, choice, nearest, number, numbers
-from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, LoadCase, parse_load_cases
+from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, parse_load_cases
 from fowtio.study.site import Site, load_site
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr

@@ -8,6 +8,7 @@ from dataclasses import replace
 import numpy as np
 from scipy.stats import chi2
 
+from fowtio.atomic import slug
 from fowtio.report.chart import (
     AMBER,
     BLUE,
@@ -31,7 +32,7 @@ from fowtio.report.chart import (
     without_jumps,
 )
 from fowtio.report.drawing import Drawing
-from fowtio.report.quantities import display_unit, panel_label, slug, squared, tension_channels
+from fowtio.report.quantities import display_unit, panel_label, squared, tension_channels
 from fowtio.validation.criteria import NOT_EVALUATED, RAO, Check
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.replay.responses import ModelRaos

@@ -11,7 +11,7 @@ from textwrap import shorten
 import numpy as np
 
 from fowtio.alerts import FAIL, counted, notes_of
-from fowtio.atomic import atomic_file
+from fowtio.atomic import atomic_file, slug
 from fowtio.checks import assembly_alerts
 from fowtio.report.document import (
     Block,
@@ -25,7 +25,6 @@ from fowtio.report.document import (
     Sheet,
 )
 from fowtio.report.provenance import input_table, versions
-from fowtio.report.quantities import slug
 from fowtio.report.table import Table, columns
 from fowtio.report.workbook import Numbers
 from fowtio.results.inputs import input_files, repeat_command

@@ -8,7 +8,8 @@ from math import inf
 from typing import TypeVar
 
 from fowtio.alerts import PASS, Alert, by_severity, concerning, require_plausible
-from fowtio.analysis.assembly import Assembly, assemble_study
+from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.study_points import assemble_study
 from fowtio.checks import assembly_alerts
 from fowtio.errors import CaseError, Problem
 from fowtio.study.case import Study

@@ -22,6 +22,7 @@ import scipy
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import PLATFORM_DOFS, freeze, rotation, skew
+from model.describe import brief_repr
 from model.dynamics.dofs import platform_rotation, reindex
 from model.environment.rotor_wind import rotor_sensitivity
 from model.structure.kinematics import RIGID_ROTOR_DOFS, upright_pose
@@ -648,4 +649,41 @@ def _inside(what: str, value: float, grid: NDArray, scale: float, unit: str) -> 
         raise ValueError(
             f"{what} {value * scale:.4g} lies outside the rotor table ({grid[0] * scale:g} to "
             f"{grid[-1] * scale:g}{unit})"
+        )
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RotorTable:
+    """Rotor performance coefficients.
+
+    Attributes
+    ----------
+    pitch : (p,) array
+        Blade pitch [rad].
+    tip_speed_ratio : (t,) array
+    wind_speed : (w,) array
+        [m/s]
+    power, thrust, torque : (w, t, p) array
+        Coefficients [-].
+    """
+
+    pitch: np.ndarray
+    tip_speed_ratio: np.ndarray
+    wind_speed: np.ndarray
+    power: np.ndarray
+    thrust: np.ndarray
+    torque: np.ndarray
+    source: str = ""
+
+    __repr__ = brief_repr
+
+    def __post_init__(self):
+        freeze(
+            self,
+            pitch=("p",),
+            tip_speed_ratio=("t",),
+            wind_speed=("w",),
+            power=("w", "t", "p"),
+            thrust=("w", "t", "p"),
+            torque=("w", "t", "p"),
         )

@@ -8,8 +8,8 @@ import numpy as np
 
 from model.conventions import weight_stiffness
 from model.design.hull import Hull
+from model.dynamics.rigid_body import RigidBody
 from model.mooring.system import MooringState, MooringSystem, mooring_state
-from model.structure.turbine import RigidBody
 
 
 @dataclass(frozen=True, kw_only=True)

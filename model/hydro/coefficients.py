@@ -436,3 +436,7 @@ def _excitation_data(hydro: HydroCoefficients) -> tuple[NDArray, NDArray]:
     if hydro.heading is None or hydro.excitation is None:
         raise ValueError("these hydrodynamic coefficients hold no excitation")
     return hydro.heading, hydro.excitation
+
+
+EXCITATION_OFF = Note("the wave excitation is switched off, as in OpenFAST (ExctnMod 0)")
+SAME_WATER = 0.01  # of density, gravity and depth: coefficients are proportional to the first two

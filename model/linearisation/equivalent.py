@@ -10,9 +10,10 @@ from numpy.typing import NDArray
 from scipy.optimize import lsq_linear
 
 from model.conventions import PLATFORM_DOFS, rigid_mass
+from model.dynamics.rigid_body import RigidBody
 from model.structure.kinematics import upright_pose
 from model.structure.tower import TOWER_MODES, Tower
-from model.structure.turbine import RigidBody, Rotor, TurbineStructure
+from model.structure.turbine import Rotor, TurbineStructure
 
 MASSLESS = RigidBody(mass=0.0, centre=np.zeros(3), inertia=np.zeros((3, 3)))
 _PARABOLA = (1.0, 0.0, 0.0, 0.0, 0.0)  # fills the row of a mode that is no degree of freedom

@@ -12,8 +12,8 @@ from functools import cached_property, partial
 import numpy as np
 from numpy.typing import NDArray
 
+from model.dynamics.rigid_body import RigidBody
 from model.strip.shape import MemberShape, Solids
-from model.structure.turbine import RigidBody
 
 
 @dataclass(frozen=True)

@@ -7,9 +7,10 @@ from numpy.typing import ArrayLike
 
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices
+from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.mooring.system import MooringSystem, mooring_state
-from model.structure.turbine import RigidBody, TurbineMatrices, platform_matrices
+from model.structure.turbine import TurbineMatrices, platform_matrices
 
 
 def platform_contribution(

@@ -19,6 +19,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import PLATFORM_DOFS, move_force, rigid_mass, rotation, turn_about_z
 from model.dynamics.dofs import platform_rotation, reindex
+from model.dynamics.rigid_body import RigidBody
 from model.structure.blade import BLADE_DOFS, BLADE_MODES
 from model.structure.frame import Frame, with_platform
 from model.structure.kinematics import (
@@ -32,7 +33,7 @@ from model.structure.kinematics import (
     upright_pose,
 )
 from model.structure.tower import TOWER_MODES, Tower, polynomial
-from model.structure.turbine import Drivetrain, RigidBody, TurbineMatrices, TurbineStructure
+from model.structure.turbine import Drivetrain, TurbineMatrices, TurbineStructure
 
 
 def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:

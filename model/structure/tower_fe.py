@@ -21,9 +21,10 @@ from scipy.integrate import cumulative_trapezoid
 from scipy.linalg import eigh
 
 from model.conventions import freeze, point_motion
+from model.dynamics.rigid_body import RigidBody
 from model.structure.matrices import structural_matrices
 from model.structure.tower import TOWER_MODES, Tower, polynomial
-from model.structure.turbine import RigidBody, TurbineStructure
+from model.structure.turbine import TurbineStructure
 
 PLANES = ("fa", "ss")
 _IN_PLANE = {"fa": (0, 2, 4), "ss": (1, 3, 5)}

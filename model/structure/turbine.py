@@ -18,32 +18,11 @@ from model.conventions import (
 )
 from model.describe import brief_repr
 from model.dynamics.dofs import reindex
+from model.dynamics.rigid_body import RigidBody
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
 from model.structure.blade import BLADE_DOFS, Blade
 from model.structure.frame import Frame
 from model.structure.tower import Tower
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class RigidBody:
-    """A rigid body.
-
-    Attributes
-    ----------
-    mass : float
-        [kg]
-    centre : (3,) array
-        Centre of mass [m].
-    inertia : (3, 3) array
-        About the centre of mass [kg m²].
-    """
-
-    mass: float
-    centre: NDArray
-    inertia: NDArray
-
-    def __post_init__(self) -> None:
-        freeze(self, centre=(3,), inertia=(3, 3))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -10,7 +10,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.analysis.validity import REMEDIES
 from fowtio.checks import all_alerts, assembly_alerts
 from fowtio.checks.registry import CHECKS, run_checks

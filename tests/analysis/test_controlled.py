@@ -8,8 +8,8 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.build import build as build_model
+from fowtio.analysis.study_points import assemble_study
 from fowtio.checks import assembly_alerts, loads_alerts, results
 from fowtio.deck.deck import read_deck
 from fowtio.deck.turbine.servodyn import VariableSpeed

@@ -11,7 +11,7 @@ import numpy as np
 import pytest
 from fast7_samples import DOF_NAMES, fast7_model, fast7_text
 
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.analysis.turbine.lin_deck import deck_alerts, subtracted_parts
 from fowtio.analysis.turbine.lin_files import LinFiles
 from fowtio.analysis.turbine.linearised import Candidates, LinearisedTurbine

@@ -17,11 +17,12 @@ from fowtio.analysis.operating_point import operating_points
 from fowtio.checks import model_alerts
 from fowtio.formats.openfast.edit import set_values
 from model.aero import aerodynamics
+from model.dynamics.rigid_body import RigidBody
 from model.hydro import coefficients
 from model.rotor import closed_loop
 from model.rotor.schedule import RotorSchedule
 from model.structure.tower import Tower
-from model.structure.turbine import RigidBody, Rotor
+from model.structure.turbine import Rotor
 
 pytestmark = pytest.mark.extended
 

@@ -8,7 +8,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import point_response, point_statistics, solve_cases
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.resources import case_folder
 from fowtio.results import tables
 from model.conventions import PLATFORM_DOFS

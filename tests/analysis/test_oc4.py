@@ -11,9 +11,9 @@ from scipy.integrate import trapezoid
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.openfast.linearisation import read_linearisation
-from fowtio.study.load_cases import LoadCase
 from model.conventions import rotation
 from model.drag.linearisation import DRAG_MODELS
 from model.environment.sea import SeaState

@@ -9,11 +9,11 @@ import pytest
 
 import fowtio
 from fowtio.analysis.build import build
+from fowtio.analysis.load_case import Operation
 from fowtio.deck.deck import read_deck
 from fowtio.errors import CaseError, ModelError
 from fowtio.study.case import STUDY_FILE, load
 from fowtio.study.form import read_form
-from fowtio.study.load_cases import Operation
 from fowtio.study.rotor import rotor_entry
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings

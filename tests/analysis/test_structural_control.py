@@ -14,7 +14,7 @@ import deck_builder as builder
 import openfast_samples as samples
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.deck.deck import read_deck
 from model.conventions import PLATFORM_DOFS, point_motion
 from model.loads.sections import ExtraOutputs

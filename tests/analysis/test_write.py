@@ -23,7 +23,8 @@ from PIL import Image
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.results import write_netcdf
 from fowtio.report.chart import COLOURS
 from fowtio.report.provenance import input_table, sha256
@@ -36,7 +37,6 @@ from fowtio.results.inputs import input_files
 from fowtio.results.report.run import write_results
 from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults
-from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 from model.frequencies import integration_weights
 from model.hydro.coefficients import infinite_added_mass

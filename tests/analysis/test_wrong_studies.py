@@ -10,7 +10,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.errors import CheckError, FowtioError, ModelError
 from fowtio.results.study_results import run_study
 

@@ -12,8 +12,8 @@ from typer.testing import CliRunner
 
 import fowtio
 from fowtio import Coefficient
-from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.coefficients import damping_fields
+from fowtio.analysis.study_points import assemble_study
 from fowtio.cli.program import app
 from fowtio.study.case import STUDY_FILE
 from fowtio.study.parts import COEFFICIENTS

@@ -18,7 +18,7 @@ from hydro_samples import assert_equal, put, synthetic
 from hydro_writers import ah1_text, write_nemoh
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import FormatError

@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.deck.turbine.elastodyn import read_elastodyn
 from fowtio.errors import CaseError, FowtioError, ModelError
 from fowtio.floater.bem.database import bundled_path, read_database

@@ -6,8 +6,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study, check_study
 from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.study_points import assemble_study, check_study
 from fowtio.checks import assembly_alerts
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro

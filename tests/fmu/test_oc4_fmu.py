@@ -8,7 +8,7 @@ import pytest
 from fmu_samples import make
 from scipy.optimize import least_squares
 
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.errors import ModelError
 from fowtio.fmu.accuracy import accuracy_alerts, channel_errors
 from fowtio.fmu.archive import write_fmu

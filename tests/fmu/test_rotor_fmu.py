@@ -13,9 +13,9 @@ from fmu_samples import make
 from rotor_in_wind import simulate
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.build import build as build_model
 from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.study_points import assemble_study
 from fowtio.errors import ModelError
 from fowtio.fmu.archive import write_fmu
 from fowtio.fmu.check import simulate_load_case

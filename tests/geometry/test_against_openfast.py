@@ -21,7 +21,7 @@ from deck_variants import (
 )
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.deck.subdyn import read_subdyn
 from fowtio.study.case import LinearisationEntry, load
 

@@ -10,7 +10,8 @@ import pytest
 from deck_variants import OFF_CENTRE, VARIANTS, write_deck
 
 import fowtio
-from fowtio.analysis.assembly import as_assembly, check_study
+from fowtio.analysis.assembly import as_assembly
+from fowtio.analysis.study_points import check_study
 from fowtio.fmu.linear_model import linearise
 from model.hydro.coefficients import infinite_added_mass
 from model.reduce.ports import force_ports

@@ -11,6 +11,7 @@ from typer.testing import CliRunner
 
 import fowtio
 from fowtio.analysis.build import build
+from fowtio.analysis.load_case import LoadCase
 from fowtio.checks import site_alerts
 from fowtio.cli import app
 from fowtio.errors import CheckError, ModelError
@@ -20,7 +21,7 @@ from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
 from fowtio.lifetime.isolines import site_isolines
 from fowtio.lifetime.load_cases import site_load_cases, site_settings
 from fowtio.lifetime.load_table import load_table
-from fowtio.study.load_cases import LoadCase, Parked
+from fowtio.study.load_cases import Parked
 from fowtio.study.site import load_site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import SeaState, breaking_height, moments

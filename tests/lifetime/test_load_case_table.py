@@ -14,8 +14,8 @@ from typer.testing import CliRunner
 
 import fowtio
 from fowtio.alerts import Alert
-from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.rainflow import rainflow_del
+from fowtio.analysis.study_points import assemble_study
 from fowtio.cli import app
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.design_loads import design_loads

@@ -6,13 +6,13 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.load_case import LoadCase
 from fowtio.checks import loads_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import tower_fatigue
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.results.tables import summary
-from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 from model.loads.channels import channel_mean, join_outputs
 from model.loads.extremes import expected_deviations, upcrossing_rate

@@ -6,10 +6,10 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.variants import analyse_designs, can_batch
 from fowtio.optimisation.evaluate import evaluate
 from fowtio.optimisation.run import designs_of
-from fowtio.study.load_cases import LoadCase
 from model.aero.parked import Parked
 from model.design.quantities import QUANTITIES, RESPONSE, Constraint, check_name
 from model.design.space import DesignSpace, DesignVariable

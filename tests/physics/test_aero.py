@@ -13,7 +13,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study, steady_case
+from fowtio.analysis.assembly import steady_case
+from fowtio.analysis.study_points import assemble_study
 from fowtio.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from model.aero.performance import (

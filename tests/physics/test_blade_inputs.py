@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.analysis.turbine.lin_deck import deck_second_order
 from fowtio.errors import CaseError
 from fowtio.formats.openfast.linearisation import read_linearisation

@@ -6,7 +6,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.results.tables import statistics_table
 from model.environment.sea import SeaState
 from model.rotor.response import ROTOR_SIGNALS

@@ -8,7 +8,7 @@ from scipy import integrate, stats
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from model.drag.elements import (
     DragMembers,
     borgman_coefficients,

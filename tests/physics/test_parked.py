@@ -6,12 +6,12 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import operating_points
 from fowtio.checks.equilibrium import _rotor_damping
 from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
 from fowtio.errors import ModelError
-from fowtio.study.load_cases import LoadCase
 from model.aero.aerodynamics import Aerodynamics
 from model.aero.blade_element import BladeSections
 from model.aero.parked import Parked

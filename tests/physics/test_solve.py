@@ -15,6 +15,7 @@ from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
 from model.dynamics import batch
 from model.dynamics.excitation import calm, input_spectra
 from model.dynamics.linalg import semidefinite_factor
+from model.dynamics.rigid_body import RigidBody
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, moments
 from model.environment.wind import WindState
@@ -28,7 +29,7 @@ from model.structure.contributions import (
     platform_contribution,
     turbine_contribution,
 )
-from model.structure.turbine import RigidBody, TurbineMatrices, platform_matrices
+from model.structure.turbine import TurbineMatrices, platform_matrices
 from model.system.assemble import assemble, equilibrium, to_platform
 from model.system.designs import equilibria, solve_designs
 from model.system.response import solve

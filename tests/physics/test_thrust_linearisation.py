@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from model.aero.performance import RotorPerformance
 from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
 from model.structure.turbine import TurbineMatrices

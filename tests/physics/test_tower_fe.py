@@ -13,6 +13,7 @@ from scipy.optimize import brentq
 
 from fowtio.deck.turbine.elastodyn import read_elastodyn
 from model.conventions import rigid_mass
+from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import infinite_added_mass
 from model.structure.matrices import rotor_nacelle, structural_matrices
 from model.structure.tower import TOWER_MODES, Tower
@@ -23,7 +24,7 @@ from model.structure.tower_fe import (
     tower_matrices,
     with_modes,
 )
-from model.structure.turbine import RigidBody, platform_matrices
+from model.structure.turbine import platform_matrices
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 G = 9.80665

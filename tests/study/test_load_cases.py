@@ -4,10 +4,11 @@ import numpy as np
 import openpyxl
 import pytest
 
+from fowtio.analysis.load_case import Operation
 from fowtio.cli.inspection import inspection_document
 from fowtio.errors import CaseError, FowtioError
 from fowtio.study.load_case_table import Conditions, read_load_cases
-from fowtio.study.load_cases import Operation, Parked
+from fowtio.study.load_cases import Parked
 from model.environment.sea import moments, wave_spectrum
 
 TABLE = """DLC,WindSpeed [m/s],Turbulence,Hs (m),Tp,WaveDir,Hours,Safety,Turbine,YawError

@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.series.read import read_timeseries
 from fowtio.resources import case_folder
 from fowtio.validation.reference.records import reference_records

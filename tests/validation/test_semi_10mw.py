@@ -1,7 +1,7 @@
 """The 10 MW semisubmersible against OpenFAST, by the tolerances of its study."""
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.resources import case_folder
 
 

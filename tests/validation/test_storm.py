@@ -8,7 +8,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.study.load_cases import Parked
 from fowtio.study.references import Reference

@@ -20,13 +20,13 @@ from numpy.typing import NDArray
 from scipy.optimize import linear_sum_assignment
 
 import fowtio
+from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.operating_point import operating_points
 from fowtio.analysis.turbine.aeroelastic import aeroelastic_turbine
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.report.chart import BLUE, INK, SMALL, Axis, Chart, Curve, single_panel
 from fowtio.report.plot import save_figure
-from fowtio.study.load_cases import LoadCase, Operation
 from model.aeroelastic.aerodynamics import AerodynamicLoads
 from model.aeroelastic.turbine import AeroelasticTurbine
 from model.conventions import attitude_rate, euler_angles

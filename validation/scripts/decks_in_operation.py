@@ -15,8 +15,8 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.study.case import load
-from fowtio.study.load_cases import LoadCase
 from fowtio.validation.openfast.runs import Plan, find_program, run_all, write_runs
 from fowtio.validation.results import ChannelComparison
 from fowtio.validation.study import validate_study

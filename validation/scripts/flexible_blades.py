@@ -18,8 +18,8 @@ import numpy as np
 from scipy.signal import welch
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.rainflow import rainflow_del
+from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.report.chart import BLUE, DASHED, HALF, INK, SOLID, Axis, Chart, Curve, single_panel

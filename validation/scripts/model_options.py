@@ -15,7 +15,8 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly, assemble_model, assemble_study
+from fowtio.analysis.assembly import Assembly, assemble_model
+from fowtio.analysis.study_points import assemble_study
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.report.document import Document

@@ -17,7 +17,7 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from model.conventions import PLATFORM_DOFS
 from model.hydro.coefficients import HydroCoefficients

@@ -7,7 +7,7 @@ import numpy as np
 from matplotlib.figure import Figure
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.floater.scene_drawing import draw_turbine
 from fowtio.report.chart import BLUE, INK
 from fowtio.report.plot import RC

@@ -20,10 +20,10 @@ from unittest.mock import patch
 import numpy as np
 
 import fowtio
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.rotor_simulation import RotorSimulator
 from fowtio.analysis.turbine.controlled import FEWEST_RECORDS
-from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 
 FOLDER = Path(__file__).parent.parent

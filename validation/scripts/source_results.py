@@ -21,7 +21,7 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.study_points import assemble_study
 from fowtio.floater.bem.database import read_database
 from fowtio.optimisation.design import Design
 from fowtio.optimisation.run import designs_of

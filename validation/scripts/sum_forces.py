@@ -13,7 +13,8 @@ import sys
 import numpy as np
 
 import fowtio
-from fowtio.analysis.assembly import Assembly, assemble_study
+from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.study_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import input_spectra
 from model.system.response import solve

@@ -13,20 +13,15 @@ from fowtio.analysis.analyse import point_statistics, with_rotor
 from fowtio.analysis.excitation import batch_excitation, wave_drift
 from fowtio.analysis.farm.model import Farm
 from fowtio.analysis.frequencies import ALERT_TOLERANCE, SAME_PEAK, common_grid, response_peaks
+from fowtio.analysis.load_case import LoadCase, case_label
 from fowtio.analysis.locked_rotors import locked_rotors, of_each_blade
 from fowtio.analysis.model import Model
-from fowtio.analysis.operating_point import (
-    OperatingPoint,
-    case_label,
-    check_headings,
-    coupled_points,
-)
+from fowtio.analysis.operating_point import OperatingPoint, check_headings, coupled_points
 from fowtio.analysis.refinement import require_convergence
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.rotor_simulation import rotor_simulations
 from fowtio.errors import ModelError
 from fowtio.progress import log, prefixed
-from fowtio.study.load_cases import LoadCase
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.excitation import wave_headings

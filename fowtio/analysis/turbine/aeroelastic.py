@@ -6,10 +6,9 @@ from collections.abc import Mapping
 
 import numpy as np
 
-from fowtio.analysis.model import Model
+from fowtio.analysis.load_case import Operation
+from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.analysis.wind import turbulent_wind, wind_grid
-from fowtio.study.case import ALL_DOFS
-from fowtio.study.load_cases import Operation
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aeroelastic.aerodynamics import Airflow
 from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.analysis.load_case import Operation
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.aeroelastic import WIND_FREQUENCIES, Position, aeroelastic_turbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
@@ -15,12 +16,11 @@ from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind, wind_grid
 from fowtio.cache import content_key, kept, stored
 from fowtio.errors import ModelError, OperatingPointError
-from fowtio.formats.openfast.rotor_table import RotorTable
-from fowtio.study.load_cases import Operation
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import (
     RotorDerivatives,
     RotorPerformance,
+    RotorTable,
     mean_loads,
     operating_turbine,
     rotor_derivatives,

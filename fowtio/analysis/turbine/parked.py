@@ -8,11 +8,11 @@ from functools import partial
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.load_case import Operation
 from fowtio.analysis.model import NAME_ELASTODYN, Model
 from fowtio.analysis.turbine.aeroelastic import Position, aeroelastic_turbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
-from fowtio.study.load_cases import Operation
 from model.dynamics.settings import Settings
 
 _HIGHEST_RATIO = 2.0  # tip-speed ratio of an idling rotor, whose induction is neglected

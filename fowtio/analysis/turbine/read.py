@@ -10,7 +10,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
-from fowtio.analysis.model import Model, TurbineModel
+from fowtio.analysis.model import ALL_DOFS, Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.lin_deck import (
     deck_alerts,
@@ -30,7 +30,7 @@ from fowtio.errors import CaseError, FormatError, ModelError, Problem
 from fowtio.formats.openfast.discon import read_discon, read_parameters
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
-from fowtio.study.case import ALL_DOFS, Study
+from fowtio.study.case import Study
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.performance import spinning_inertia
 from model.linearisation.rotor import FreeRotor

@@ -18,6 +18,7 @@ from fowtio.study.case import Study
 from fowtio.study.parts import GEOMETRY
 from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass, rotation
 from model.dynamics.dofs import platform_rotation, reindex
+from model.dynamics.rigid_body import RigidBody
 from model.linearisation.equivalent import (
     MASSLESS,
     TurbineGeometry,
@@ -30,7 +31,7 @@ from model.linearisation.turbine import WIND_INPUT, mechanical_dofs, output_inde
 from model.structure.frame import with_platform
 from model.structure.matrices import elastodyn_mass, structural_matrices
 from model.structure.tower import TOWER_MODES
-from model.structure.turbine import RigidBody, TurbineMatrices, TurbineStructure, condense
+from model.structure.turbine import TurbineMatrices, TurbineStructure, condense
 
 # Differences between the turbine's mass by subtraction and by the tower-base loads
 TOWER_BASE_RTOL = 0.03  # beyond this, the tower-base loads are used

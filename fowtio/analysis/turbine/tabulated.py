@@ -8,11 +8,10 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
-from fowtio.analysis.model import NAME_ELASTODYN, Model
+from fowtio.analysis.load_case import SAME_SPEED, Operation
+from fowtio.analysis.model import ALL_DOFS, NAME_ELASTODYN, Model
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
-from fowtio.study.case import ALL_DOFS
-from fowtio.study.load_cases import SAME_SPEED, Operation
 from model.aero.aerodynamics import Aerodynamics
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr

@@ -15,9 +15,10 @@ from fowtio.formats.openfast.input import InputFile, Table, gives, read_input
 from fowtio.formats.text import find_file_or_beside, numbers
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
+from model.dynamics.rigid_body import RigidBody
 from model.structure.blade import BLADE_DOFS, BLADE_MODES, Blade
 from model.structure.tower import TOWER_MODES, Tower
-from model.structure.turbine import Drivetrain, RigidBody, Rotor, TurbineStructure
+from model.structure.turbine import Drivetrain, Rotor, TurbineStructure
 
 _PLATFORM_FLAGS = ("PtfmSgDOF", "PtfmSwDOF", "PtfmHvDOF", "PtfmRDOF", "PtfmPDOF", "PtfmYDOF")
 _TOWER_FLAGS = ("TwFADOF1", "TwFADOF2", "TwSSDOF1", "TwSSDOF2")

@@ -13,7 +13,7 @@ import xarray as xr
 
 from fowtio.errors import FormatError, ModelError
 from fowtio.floater.bem.family import DIMENSIONS, DatabasePlan
-from fowtio.floater.bem.solver import load_capytaine
+from fowtio.floater.bem.shapes import load_capytaine
 from fowtio.formats.netcdf import write_dataset
 from fowtio.resources import case_folder
 from model.hydro.database import HydroDatabase

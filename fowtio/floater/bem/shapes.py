@@ -7,7 +7,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.errors import FormatError, install_hint
+from fowtio.errors import FormatError, ModelError, install_hint
 from fowtio.floater.bem.mesh import (
     WATERLINE_POWER,
     HullMesh,
@@ -17,7 +17,6 @@ from fowtio.floater.bem.mesh import (
     revolved,
     tube,
 )
-from fowtio.floater.bem.solver import load_capytaine
 from fowtio.formats.mesh import is_mesh, read_mesh
 from fowtio.study.hull import HullFile
 from model.design.hull import Hull
@@ -352,3 +351,16 @@ def _cap(centre, direction, radius: float, side, refine: int, around: int) -> np
     return np.stack([inner[:, :-1], lower[:, :-1], lower[:, 1:], inner[:, 1:]], axis=2).reshape(
         -1, 4, 3
     )
+
+
+def load_capytaine():
+    """Return the module capytaine without its log; raise ModelError when it is not installed."""
+    try:
+        import capytaine
+    except ImportError as error:
+        raise ModelError(
+            "the boundary-element solver needs Capytaine, which is not installed: "
+            + install_hint("bem")
+        ) from error
+    capytaine.set_logging("ERROR")
+    return capytaine

@@ -19,8 +19,8 @@ from tempfile import TemporaryDirectory
 import numpy as np
 
 from fowtio.atomic import copy_path, move_file, remove_file
-from fowtio.errors import ModelError, install_hint
 from fowtio.floater.bem.mesh import HullMesh
+from fowtio.floater.bem.shapes import load_capytaine
 from model.environment.airy import wavenumber
 from model.hydro.far_field import far_field_damping, sector_headings
 
@@ -57,19 +57,6 @@ class BemSettings:
     headings: tuple[float, ...] = (0.0,)
     method: str = "direct"
     lid: bool = True
-
-
-def load_capytaine():
-    """Return the module capytaine without its log; raise ModelError when it is not installed."""
-    try:
-        import capytaine
-    except ImportError as error:
-        raise ModelError(
-            "the boundary-element solver needs Capytaine, which is not installed: "
-            + install_hint("bem")
-        ) from error
-    capytaine.set_logging("ERROR")
-    return capytaine
 
 
 @cache

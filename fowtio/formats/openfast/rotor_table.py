@@ -9,7 +9,6 @@ ROSCO toolbox (N. J. Abbas et al., Wind Energ. Sci. 7:53, 2022), rotor performan
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
 from pathlib import Path
 
 import numpy as np
@@ -17,8 +16,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
 from fowtio.formats.text import number_table, numbers, read_lines
-from model.conventions import freeze
-from model.describe import brief_repr
+from model.aero.performance import RotorTable
 
 _TITLES = {
     "pitch": "pitch angle vector",
@@ -30,43 +28,6 @@ _TITLES = {
 }
 # Relative and absolute tolerance between Cp and TSR Cq; published files differ by 0.1 %.
 _IDENTITY = 0.01, 2e-3
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class RotorTable:
-    """Rotor performance coefficients.
-
-    Attributes
-    ----------
-    pitch : (p,) array
-        Blade pitch [rad].
-    tip_speed_ratio : (t,) array
-    wind_speed : (w,) array
-        [m/s]
-    power, thrust, torque : (w, t, p) array
-        Coefficients [-].
-    """
-
-    pitch: np.ndarray
-    tip_speed_ratio: np.ndarray
-    wind_speed: np.ndarray
-    power: np.ndarray
-    thrust: np.ndarray
-    torque: np.ndarray
-    source: str = ""
-
-    __repr__ = brief_repr
-
-    def __post_init__(self):
-        freeze(
-            self,
-            pitch=("p",),
-            tip_speed_ratio=("t",),
-            wind_speed=("w",),
-            power=("w", "t", "p"),
-            thrust=("w", "t", "p"),
-            torque=("w", "t", "p"),
-        )
 
 
 def read_rotor_table(path: str | Path) -> RotorTable:

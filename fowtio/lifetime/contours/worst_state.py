@@ -10,12 +10,12 @@ from fowtio.alerts import Alert, require_plausible
 from fowtio.analysis.analyse import iter_results, solve_cases
 from fowtio.analysis.assembly import Assembly, assemble_model
 from fowtio.analysis.build import build
+from fowtio.analysis.load_case import LoadCase
 from fowtio.checks import all_alerts
 from fowtio.errors import ModelError
 from fowtio.lifetime.isolines import hub_wind_range, site_reliability_index
 from fowtio.lifetime.load_cases import site_settings
 from fowtio.study.case import Study
-from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState

@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator, Sequence
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert, counted, has_errors
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.study.load_case_table import LEAP_YEAR_HOURS, MIN_COVERAGE
-from fowtio.study.load_cases import LoadCase
 from model.conventions import HOURS_PER_YEAR
 
 MAX_MISREAD_INTENSITY = 0.01  # any fraction that is read as per cent gives at most this

@@ -6,12 +6,12 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.load_cases import EXTRAPOLATED, FATIGUE
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import design_tension, intact_factors
 from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.report.quantities import LOAD_UNITS
-from fowtio.study.load_cases import LoadCase
 from model.loads.extremes import contributions, long_term_extreme, upcrossing_rate
 from model.loads.fatigue import wohler_exponents
 from model.loads.statistics import ESTIMATES

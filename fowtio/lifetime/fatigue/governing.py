@@ -19,11 +19,11 @@ from fowtio.alerts import (
     similar,
     without_values,
 )
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import operating_points
 from fowtio.lifetime.fatigue.basis import listed_cases
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.load_cases import load_case_label, within_turbine_data
-from fowtio.study.load_cases import LoadCase
 
 
 def governing_cases(study: LifetimeLoads) -> dict[str, LoadCase]:

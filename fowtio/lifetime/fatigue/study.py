@@ -12,6 +12,7 @@ import numpy as np
 from fowtio.alerts import Alert, by_severity
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.build import build
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.checks import site_alerts
 from fowtio.errors import ModelError, require_type
@@ -41,7 +42,6 @@ from fowtio.progress import entry_point, log
 from fowtio.report.html import alerts_html
 from fowtio.study.case import Study
 from fowtio.study.load_case_table import LoadCases
-from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.dynamics.settings import Settings
 from model.loads.fatigue import RAINFLOW, TubeSection, moments_around, stress_rows

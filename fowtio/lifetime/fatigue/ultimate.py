@@ -6,8 +6,8 @@ from dataclasses import dataclass
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.load_table import LoadTable
-from fowtio.study.load_cases import LoadCase
 from model.loads.extremes import (
     expected_largest,
     long_term_extreme,

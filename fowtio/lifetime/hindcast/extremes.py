@@ -6,11 +6,11 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import ModelError
 from fowtio.lifetime.contours.record_fit import MIN_SAMPLES
 from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
-from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.environment.sea import shortest_period
 from model.loads.extremes import (

@@ -12,6 +12,7 @@ import numpy as np
 import scipy
 
 from fowtio.alerts import INFO, WARNING, Alert
+from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import FormatError
 from fowtio.formats.format import span
 from fowtio.formats.metocean.columns import QUANTITIES, measurement_height
@@ -20,7 +21,6 @@ from fowtio.lifetime.contours.record_fit import describe_report
 from fowtio.lifetime.hindcast.plausibility import doubtful_values, storms_in_gaps
 from fowtio.lifetime.interpolation.population import Population, population
 from fowtio.study.load_case_table import MIN_COVERAGE, Conditions
-from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.aero.parked import Parked
 from model.conventions import HOURS_PER_YEAR

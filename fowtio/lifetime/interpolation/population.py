@@ -7,9 +7,9 @@ from dataclasses import astuple, dataclass
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulence_intensity
-from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.aero.parked import Parked
 from model.describe import brief_repr

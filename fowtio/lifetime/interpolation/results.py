@@ -9,6 +9,7 @@ from functools import partial
 import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert, require_plausible
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.checks import table_alerts
 from fowtio.lifetime.interpolation.population import Population, table_population
@@ -19,7 +20,6 @@ from fowtio.lifetime.streaming import Row, Work, solve_rows
 from fowtio.progress import prefixed
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.report.table import Table, table_of
-from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 
 MAX_SOLVED_POINTS, MAX_SOLVED_ROWS = 500, 5000  # a table with more of either is interpolated

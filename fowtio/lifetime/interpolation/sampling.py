@@ -16,12 +16,12 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.alerts import ERROR
+from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.interpolation.population import Population
 from fowtio.lifetime.interpolation.surrogate import interpolated
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.streaming import Row
 from fowtio.progress import log, prefixed
-from fowtio.study.load_cases import LoadCase
 from model.metocean.selection import (
     calibrated_weights,
     estimated_sum,

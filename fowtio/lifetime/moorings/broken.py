@@ -15,6 +15,7 @@ import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
 from fowtio.analysis.analyse import analyse
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import all_alerts
@@ -22,7 +23,6 @@ from fowtio.errors import FowtioError
 from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.lifetime.moorings.line_loads import MooringExtremes, MooringLoads, mooring_loads
 from fowtio.progress import prefixed
-from fowtio.study.load_cases import LoadCase
 from model.conventions import attitude
 from model.design.damage import line_failures, rest_position, seen_from, steady_load
 from model.dynamics.settings import Settings

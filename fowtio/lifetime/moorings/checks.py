@@ -9,12 +9,12 @@ from functools import cached_property
 import numpy as np
 
 from fowtio.alerts import ATTENTION, ERROR, FAILED, PASSED, VERDICTS, Alert, Verdict, counted
+from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.load_cases import NORMAL, load_case_label
 from fowtio.lifetime.moorings.broken import BrokenLine
 from fowtio.lifetime.moorings.line_loads import MooringExtremes
 from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.lifetime.moorings.strength import LineStrength
-from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
 from model.design.anchors import UPLIFT_TOLERANCE
 from model.design.damage import power_cables

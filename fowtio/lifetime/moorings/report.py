@@ -7,6 +7,7 @@ from dataclasses import asdict
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.load_cases import conditions_label
 from fowtio.lifetime.moorings.checks import (
     INTACT,
@@ -22,7 +23,6 @@ from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, circle, paths, scaled_panel
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, columns, table_of
-from fowtio.study.load_cases import LoadCase
 from model.design.components import COMPONENTS
 
 _FACTORS = {

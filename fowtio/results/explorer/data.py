@@ -12,6 +12,7 @@ import numpy as np
 from fowtio.alerts import ERROR, concerning
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult, Results
@@ -22,7 +23,6 @@ from fowtio.results.explorer.variations import Variations, slider_labels
 from fowtio.results.inputs import origin
 from fowtio.results.scene import model_scene
 from fowtio.results.tables import conditions_label
-from fowtio.study.load_cases import LoadCase
 from model.conventions import PLATFORM_DOFS
 from model.loads.channels import MOTION_CHANNELS, spectra_by_cause
 from model.mooring.system import line_profiles, mooring_state

@@ -12,9 +12,9 @@ from itertools import product
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
-from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState, default_gamma
 from model.hydro.coefficients import headings_cover
 

@@ -10,10 +10,11 @@ from typing import Any
 import numpy as np
 
 from fowtio.alerts import counted, has_errors, notes_of, plausibility
+from fowtio.analysis.build_farm import build_farm
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint
-from fowtio.analysis.farm.model import build_farm
+from fowtio.atomic import slug
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
-from fowtio.report.quantities import del_note, display_unit, dof_label, slug
+from fowtio.report.quantities import del_note, display_unit, dof_label
 from fowtio.report.table import Table, columns, joined
 from fowtio.results import tables
 from fowtio.results.farm import FarmResults, assemble_farm

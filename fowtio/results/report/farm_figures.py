@@ -9,9 +9,9 @@ import numpy as np
 
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint
 from fowtio.analysis.farm.model import Farm
+from fowtio.atomic import slug
 from fowtio.report.chart import BLUE, FULL, GREY, INK, ORANGE, SEABED, Chart, Curve, scaled_panel
 from fowtio.report.drawing import Drawing
-from fowtio.report.quantities import slug
 from fowtio.results.charts import Curves, spectrum_chart
 from fowtio.results.farm import FarmResults
 from fowtio.results.labelled import response_curves

@@ -8,6 +8,7 @@ import numpy as np
 
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.atomic import slug
 from fowtio.floater.coefficient_drawing import coefficient_drawing
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.report.chart import Axis, Chart, Curve, line_style, single_panel
@@ -19,7 +20,6 @@ from fowtio.report.quantities import (
     channel_label,
     display_unit,
     panel_label,
-    slug,
     tension_channels,
     worth_drawing,
 )

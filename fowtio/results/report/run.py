@@ -12,9 +12,9 @@ import numpy as np
 
 from fowtio.alerts import counted, has_errors, notes_of, plausibility
 from fowtio.analysis.assembly import Assembly
-from fowtio.analysis.member_qtf import write_member_drift
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
 from fowtio.formats.results import write_netcdf
 from fowtio.progress import entry_point
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
@@ -31,6 +31,8 @@ from fowtio.results.report.assembly import mode_data, study_path
 from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults, collect_results
 from model.conventions import dof_unit
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.qtf import QTF
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, OFFSET
 from model.rotor.response import ROTOR_SIGNALS
@@ -320,3 +322,10 @@ def load_case_data(item: LoadCaseResult) -> dict[str, Any]:
     if item.cables:
         out["cables"] = cable_data(item)
     return out
+
+
+def write_member_drift(drift: QTF, hydro: HydroCoefficients, path: Path) -> None:
+    """Write the QTF of `drift_of_members` as a WAMIT .12d file, at every second frequency."""
+    assert drift.transfer is not None
+    transfer = drift.transfer[:, ::2, ::2] / (hydro.density * hydro.gravity)
+    write_wamit_second_order(path, drift.omega[::2], drift.heading, transfer)

@@ -7,6 +7,7 @@ import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from fowtio.atomic import slug
 from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import (
@@ -16,7 +17,6 @@ from fowtio.report.quantities import (
     channel_label,
     display_unit,
     dof_label,
-    slug,
 )
 from fowtio.report.table import ROW, Column, Table
 from fowtio.results.charts import spectrum_chart, transfer_chart

@@ -14,6 +14,7 @@ import numpy as np
 import scipy
 
 from fowtio.analysis.assembly import OperatingPoint
+from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import inside, remove_file, safe_name, write_file
 from fowtio.deck.deck import Deck
 from fowtio.deck.layouts import (
@@ -31,7 +32,6 @@ from fowtio.formats.openfast.edit import moved, set_channels, set_values
 from fowtio.formats.openfast.input import InputFile, read_input, unquote
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.text import find_file
-from fowtio.study.load_cases import LoadCase
 from fowtio.validation.openfast.controller import Controller
 from fowtio.validation.openfast.forms import FORMS
 from fowtio.validation.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics

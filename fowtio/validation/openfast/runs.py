@@ -16,7 +16,8 @@ import numpy as np
 
 from fowtio.analysis.assembly import Assembly, OperatingPoint, assemble_model, named_case
 from fowtio.analysis.build import build
-from fowtio.analysis.model import Source
+from fowtio.analysis.load_case import SAME_SPEED, LoadCase
+from fowtio.analysis.model import ALL_DOFS
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
 from fowtio.atomic import inside, move_file, program_log, work_folder, write_file
 from fowtio.deck.deck import Deck, read_deck
@@ -31,9 +32,9 @@ from fowtio.formats.openfast.native import (
 )
 from fowtio.parallel import claim_folder, workers
 from fowtio.progress import log
-from fowtio.study.case import ALL_DOFS, STUDY_FILE, Study
-from fowtio.study.load_cases import SAME_SPEED, LoadCase
+from fowtio.study.case import STUDY_FILE, Study
 from fowtio.study.references import Reference
+from fowtio.study.source import Source
 from fowtio.study.writing import form_text
 from fowtio.validation.openfast.controller import Controller, choose_controller, deck_library
 from fowtio.validation.openfast.deck_values import deck_values

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from fowtio.study.load_cases import LoadCase
+from fowtio.analysis.load_case import LoadCase
 from model.environment.wind_grid import CLEARANCE, WindGrid
 from model.structure.turbine import TurbineStructure
 

@@ -10,6 +10,7 @@ import numpy as np
 from scipy.integrate import cumulative_trapezoid
 
 from fowtio.analysis.assembly import assemble_model
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
@@ -23,7 +24,6 @@ from fowtio.formats.series.record import (
     file_name,
     read_record,
 )
-from fowtio.study.load_cases import LoadCase
 from fowtio.study.references import Reference
 from model.environment.sea import SeaState
 from model.loads.channels import ROTOR_CHANNELS

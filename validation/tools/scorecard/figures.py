@@ -11,9 +11,10 @@ from matplotlib.figure import Figure
 from matplotlib.patches import Patch
 from scipy.integrate import cumulative_trapezoid
 
+from fowtio.atomic import slug
 from fowtio.report.chart import INK, Axis, Chart, Curve, Panel, Plot
 from fowtio.report.drawing import Drawing
-from fowtio.report.quantities import display_unit, slug, squared
+from fowtio.report.quantities import display_unit, squared
 from validation.tools.scorecard.score import HOLDS, MISSING, CaseScore, exceedance
 from validation.tools.scorecard.tables import channel_order
 

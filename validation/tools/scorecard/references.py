@@ -10,6 +10,7 @@ import numpy as np
 import pandas as pd
 import xarray as xr
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.rainflow import rainflow_del
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import ModelError
@@ -17,7 +18,7 @@ from fowtio.formats.series.channels import file_channels, find_channel
 from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.study.case import Study
-from fowtio.study.load_cases import LoadCase, load_case_row
+from fowtio.study.load_cases import load_case_row
 from fowtio.validation.openfast.deck_values import deck_values
 from model.loads.fatigue import wohler_exponents
 from model.timeseries import sampling

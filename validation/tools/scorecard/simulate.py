@@ -6,12 +6,12 @@ import zlib
 from dataclasses import replace
 from pathlib import Path
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import atomic_file, work_folder
 from fowtio.errors import ModelError
 from fowtio.formats.series.read import read_timeseries
 from fowtio.progress import log
 from fowtio.study.case import Study
-from fowtio.study.load_cases import LoadCase
 from fowtio.validation.openfast.runs import Plan, record, run_all, write_runs
 from validation.tools.scorecard.references import (
     fingerprint,

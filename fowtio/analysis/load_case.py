@@ -1,0 +1,117 @@
+"""A load case: one wind, sea and current, and the state of the rotor."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import NamedTuple
+
+import numpy as np
+
+from fowtio.errors import require_type
+from model.aero.parked import Parked
+from model.environment.current import Current
+from model.environment.sea import SeaState
+
+EXTREME = "ETM-"  # before a turbulence class: the extreme turbulence model of IEC 61400-1
+SAME_SPEED = 0.05  # m/s: closer wind speeds are one operating point
+
+
+class Operation(NamedTuple):
+    """The conditions other than the sea state, which determine the operating point."""
+
+    wind_speed: float
+    turbulence: str | float | None = None
+    parked: Parked | None = None
+    current: Current | None = None
+    wind_heading: float = 0.0
+    yaw_error: float = 0.0
+    shear: float | None = None
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class LoadCase:
+    """One sea and wind.
+
+    Attributes
+    ----------
+    wind_speed : float
+        Mean at hub height [m/s]; 0 is calm, with the turbine parked.
+    turbulence : str, float or None
+        IEC class such as "B", or "ETM-B" for the extreme turbulence model; intensity as a
+        fraction; None in steady wind.
+    more_seas : tuple of SeaState
+        Further seas at the same time, such as swell.
+    parked : Parked or None
+        None for a turbine in operation.
+    current : Current or None
+        Steady current; None for that of the deck.
+    wind_heading : float
+        Direction that the wind goes [rad]; the nacelle turns with it, the floater does not.
+    yaw_error : float
+        Angle from the nacelle axis to the wind direction for an operating turbine [rad].
+    shear : float or None
+        Power-law exponent of the wind profile; None for that of the deck.
+    hours : float
+        In a year.
+    safety : float
+        Partial safety factor on the extremes; 0 for a load case that counts for fatigue only.
+    design_case : str
+        Design load case of IEC 61400-3-2 that the load case belongs to.
+    repeated_lines : tuple of int
+        Lines of further rows that have its name without a "+" before it.
+    """
+
+    name: str
+    wind_speed: float
+    turbulence: str | float | None
+    sea: SeaState
+    more_seas: tuple[SeaState, ...] = ()
+    parked: Parked | None = None
+    current: Current | None = None
+    wind_heading: float = 0.0
+    yaw_error: float = 0.0
+    shear: float | None = None
+    hours: float = 0.0
+    safety: float = 1.0
+    design_case: str = ""
+    line: int = 0
+    repeated_lines: tuple[int, ...] = ()
+
+    def __post_init__(self) -> None:
+        for sea in self.seas:
+            require_type("sea", sea, SeaState, "fowtio.SeaState; still water has kind='still'")
+        require_type("parked", self.parked, Parked | None, "fowtio.Parked or None")
+        require_type("current", self.current, Current | None, "fowtio.Current or None")
+        for name in ("wind_speed", "hours", "safety"):
+            if not 0 <= (value := getattr(self, name)) < np.inf:
+                raise ValueError(f"load case {self.name!r}: {name} is {value}, expected 0 or more")
+
+    @property
+    def seas(self) -> tuple[SeaState, ...]:
+        """All seas of the load case."""
+        return (self.sea, *self.more_seas)
+
+    @property
+    def operation(self) -> Operation:
+        """The conditions other than the sea state, which determine the operating point."""
+        inflow = (self.wind_heading, self.yaw_error, self.shear) if self.wind_speed else ()
+        return Operation(self.wind_speed, self.turbulence, self.parked, self.current, *inflow)
+
+
+def point_label(speed: float, parked: Parked | None = None) -> str:
+    """Return the label of the operating point at a wind speed [m/s]."""
+    if not speed:
+        return "parked, no wind"
+    return f"{speed:.4g} m/s" + (f", {parked_label(parked)}" if parked else "")
+
+
+def parked_label(parked: Parked) -> str:
+    """Return whether a rotor is locked or idles, and its yaw error."""
+    error = np.degrees(parked.yaw_error)
+    name = "idling" if parked.idling else "parked"
+    return f"{name}, yaw error {error:.3g}°".replace("-", "−") if error else name
+
+
+def case_label(case: LoadCase) -> str:
+    """Return a load case as error messages name it."""
+    return f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
