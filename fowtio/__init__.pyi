@@ -45,9 +45,9 @@ from fowtio.results.farm import analyse_farm as analyse_farm
 from fowtio.results.report.campbell import Campbell as Campbell
 from fowtio.results.report.campbell import campbell as campbell
 from fowtio.results.report.run import write_results as write_results
-from fowtio.results.study_model import build as build
 from fowtio.results.study_results import StudyResults as StudyResults
 from fowtio.results.study_results import analyse as analyse
+from fowtio.results.study_results import build as build
 from fowtio.results.study_results import channel_loads as channel_loads
 from fowtio.results.study_results import run_study as run_study
 from fowtio.results.study_results import solve as solve
@@ -61,7 +61,7 @@ from fowtio.study.references import Reference as Reference
 from fowtio.study.site import load_site as load_site
 from fowtio.validation.compare.comparison import compare as compare
 from fowtio.validation.comparison import validate as validate
-from model.aero.parked import Parked as Parked
+from model.aero.aerodynamics import Parked as Parked
 from model.drag.elements import DragMembers as DragMembers
 from model.drag.forces import MorisonDrag as MorisonDrag
 from model.dynamics.dofs import PLATFORM as PLATFORM

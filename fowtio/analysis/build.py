@@ -41,7 +41,7 @@ from fowtio.progress import log
 from fowtio.study.case import Study
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.source import Source
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.conventions import PLATFORM_DOFS
 from model.design.damage import power_cables
 from model.drag.surface import SurfaceDrag

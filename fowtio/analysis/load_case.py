@@ -8,7 +8,7 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.errors import require_type
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.environment.current import Current
 from model.environment.sea import SeaState
 

@@ -15,8 +15,7 @@ from fowtio.analysis import validity
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
-from model.aero.aerodynamics import Aerodynamics
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Aerodynamics, Parked
 from model.aero.performance import RotorTable
 from model.conventions import PLATFORM_DOFS, freeze
 from model.describe import brief_repr

@@ -47,6 +47,8 @@ from model.rotor.closed_loop import RotorInWind
 from model.rotor.response import ROTOR_SIGNALS, mounted_response, with_idle_dofs
 from model.structure.channels import CYCLIC_ROWS, OTHER_BLADES, TurbineChannels
 from model.structure.contributions import (
+    constrained_dofs,
+    constraint_contribution,
     hydrostatic_contribution,
     platform_contribution,
     turbine_contribution,
@@ -54,7 +56,6 @@ from model.structure.contributions import (
 from model.structure.dampers import damper_contributions
 from model.structure.frame import with_platform
 from model.structure.interface import MatrixTurbine
-from model.structure.locked import constrained_dofs, constraint_contribution
 from model.structure.matrices import nacelle_motion
 from model.structure.turbine import TurbineMatrices, TurbineStructure, mounted
 from model.system.assemble import (

@@ -13,9 +13,8 @@ from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, gives, read_input
 from fowtio.formats.text import find_file, number_rows, read_lines
-from model.environment.components import seas_of_components
 from model.environment.current import Current, WavesOnCurrent, current_velocity
-from model.environment.sea import SeaState, default_gamma, regular_wave
+from model.environment.sea import SeaState, default_gamma, regular_wave, seas_of_components
 
 WAVE_MODELS = {
     0: "still water",

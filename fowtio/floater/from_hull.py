@@ -15,16 +15,18 @@ from fowtio.floater.bem.quick import quick_coefficients
 from fowtio.floater.bem.sources import HydroSource, bem_coefficients, database_coefficients
 from fowtio.floater.deck_writer import DeckPlan, floater_plan, write_deck
 from fowtio.floater.hull_moorings import leg_length, leg_stiffness, propose_moorings, water_load
-from fowtio.floater.load_cases import initial_cases
 from fowtio.floater.turbine import Turbine, read_turbine
 from fowtio.progress import entry_point, log
 from fowtio.study.hull import HullFile, read_hull
-from fowtio.study.site import load_site
+from fowtio.study.site import Site, load_site
 from model.conventions import weight_stiffness
 from model.design.cost import CostItem, floater_cost
 from model.design.floater import Floater, float_hull
 from model.design.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
+from model.environment.sea import shortest_period
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.metocean.bins import expected_sea
+from model.metocean.contours import highest_sea, level_range, reliability_index
 from model.mooring.system import mooring_state
 from model.structure.matrices import rotor_nacelle
 from model.structure.tower_fe import bending_modes, fit_polynomials, with_modes
@@ -33,6 +35,10 @@ from model.structure.turbine import platform_matrices
 COEFFICIENTS = ("quick", "bem", "database")
 _MAX_HEEL = np.radians(10.0)
 _MIN_CLEARANCE = 10.0  # m between keel and seabed
+RETURN_PERIOD = 50.0  # years
+_OPERATION = {"below_rated": 0.7, "rated": 1.05, "above_rated": 1.6}  # wind over rated wind
+_SEAS = ((1.3, 8.0), (2.1, 9.0), (3.6, 10.5))  # Hs [m] and Tp [s] without a site
+_STORM = (40.0, 9.5, 13.5)  # wind [m/s], Hs and Tp without a site
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -261,3 +267,49 @@ def propose_study(
         moorings=moorings,
         load=load,
     )
+
+
+def initial_cases(rated: float, hub_height: float, site: Site | None = None) -> list[dict]:
+    """Return load cases below, at and above rated wind, and a storm with the turbine parked.
+
+    Parameters
+    ----------
+    rated : float
+        Rated wind speed [m/s].
+    hub_height : float
+        [m]
+    site : Site, optional
+        Gives the expected sea of each wind speed, and wind and highest sea of 50 years.
+
+    Returns
+    -------
+    list of dict
+        Rows of a study file by key.
+    """
+    speeds = np.round(rated * np.array(list(_OPERATION.values())), 1)
+    seas, storm, turbulence = list(_SEAS), list(_STORM), site.turbulence if site else "B"
+    if site is not None:
+        to_hub = replace(site, hub_height=hub_height).to_hub
+        seas = list(zip(*expected_sea(site.model, to_hub, speeds), strict=True))
+        beta = reliability_index(RETURN_PERIOD, site.state_duration)
+        wind = level_range(site.model, beta)[1] * to_hub
+        storm = [wind, *highest_sea(site.model, beta)[1:]]
+    rows = [
+        _row(name, speed, sea, turbulence=turbulence)
+        for name, speed, sea in zip(_OPERATION, speeds, seas, strict=True)
+    ]
+    return [*rows, _row("storm", storm[0], storm[1:], turbulence=0.11, turbine="parked")]
+
+
+def _row(name: str, speed: float, sea, **further) -> dict:
+    """Return a load case; fitted distributions also give seas that would break."""
+    height = round(float(sea[0]), 2)
+    period = max(float(sea[1]), 1.01 * shortest_period(height))
+    return {
+        "name": name,
+        "wind_speed": round(float(speed), 1),
+        "spectrum": "jonswap",
+        "significant_height": height,
+        "peak_period": round(period, 1),
+        **further,
+    }

@@ -34,8 +34,7 @@ from fowtio.fmu.linear_model import Linearised
 from fowtio.fmu.omissions import has_waves
 from fowtio.fmu.tables import SEA_TOP
 from fowtio.linear.check import UNDAMPED, beside_resonances, undamped_frequencies
-from fowtio.linear.fit import SolvedCase
-from fowtio.linear.waves import separation
+from fowtio.linear.fit import SolvedCase, separation
 from fowtio.report.quantities import compared_channels
 from model.dynamics.dofs import reindex, unit_platform_forces
 from model.frequencies import integration_weights

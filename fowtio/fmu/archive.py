@@ -15,7 +15,7 @@ from fowtio.atomic import atomic_file, write_file
 from fowtio.fmu.description import Description, Variable
 from fowtio.fmu.names import UNITS
 from fowtio.fmu.reference import reference_files
-from fowtio.fmu.runtime.arrays import model_arrays
+from fowtio.fmu.runtime.arrays import DATA_FILE, model_arrays, pack_arrays
 from fowtio.fmu.runtime.binary import (
     PLATFORMS,
     runtime_binary,
@@ -23,7 +23,6 @@ from fowtio.fmu.runtime.binary import (
     target_platforms,
     this_platform,
 )
-from fowtio.fmu.runtime.data_file import DATA_FILE, pack_arrays
 from fowtio.resources import template_folder
 
 LICENCE = "Apache-2.0 (code); the numbers belong to the study"

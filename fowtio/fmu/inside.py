@@ -34,8 +34,7 @@ from fowtio.fmu.tables import (
     drift_table,
     rotor_table,
 )
-from fowtio.linear.fit import SolvedCase, solved_case
-from fowtio.linear.waves import separation, with_headings
+from fowtio.linear.fit import SolvedCase, separation, solved_case, with_headings
 from model.conventions import PLATFORM_DOFS
 from model.drag.drift_damping import damped
 from model.drag.linearisation import linear_drag_model

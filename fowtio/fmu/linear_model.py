@@ -19,8 +19,7 @@ from fowtio.fmu.description import GROUPS
 from fowtio.fmu.inside import inside_of, load_columns, with_sea_headings
 from fowtio.fmu.omissions import has_waves, jonswap_sea
 from fowtio.fmu.tables import Inside
-from fowtio.linear.fit import SolvedCase, fitting_settings, solved_case
-from fowtio.linear.waves import check_headings, separation
+from fowtio.linear.fit import SolvedCase, check_headings, fitting_settings, separation, solved_case
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.environment.sea import wave_spectrum

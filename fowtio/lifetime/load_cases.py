@@ -19,14 +19,14 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.study.site import Site
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.conventions import HOURS_PER_YEAR
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, shortest_period
 from model.environment.wind import REFERENCE_SPEED, turbulence_sigma
 from model.metocean.bins import binned_states, expected_sea
 from model.metocean.contours import highest_sea
-from model.metocean.marginal import marginal_mean
+from model.metocean.joint_distribution import marginal_mean
 
 NORMAL, ABNORMAL = 1.35, 1.1  # partial safety factors on loads, IEC 61400-1, table 3
 EXTRAPOLATED = "1.1"

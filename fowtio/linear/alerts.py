@@ -9,9 +9,9 @@ import numpy as np
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.linear.check import AROUND_UNDAMPED, TOLERANCE, UNDAMPED, ResponseCheck
+from fowtio.linear.fit import separation
 from fowtio.linear.loops import operates
 from fowtio.linear.model import LinearModel
-from fowtio.linear.waves import separation
 from fowtio.report.quantities import compared_channels
 from model.dynamics.modes import DRIFT
 from model.environment.sea import moments

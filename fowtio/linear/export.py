@@ -18,13 +18,11 @@ from fowtio.checks import assembly_alerts
 from fowtio.errors import ModelError, require_type
 from fowtio.linear.alerts import check_alerts, input_alerts, omission_alerts, stability_alerts
 from fowtio.linear.check import TOLERANCE, ResponseCheck, beside_resonances, undamped_frequencies
-from fowtio.linear.fit import fitting_settings, solved_case
+from fowtio.linear.fit import fitting_settings, response_to, solved_case
 from fowtio.linear.loops import Loop, rotor_loop
 from fowtio.linear.model import LinearModel, about_point
-from fowtio.linear.waves import response_to
 from fowtio.progress import entry_point
-from fowtio.results.study_model import build
-from fowtio.results.study_results import StudyResults
+from fowtio.results.study_results import StudyResults, build
 from fowtio.study.case import Study
 from model.dynamics.settings import Settings
 from model.loads.channels import ChannelResponse, LinearOutputs

@@ -30,9 +30,9 @@ from model.design.floater import Floater
 from model.design.quantities import quantity_value
 from model.design.station_keeping import Section
 from model.dynamics.settings import Settings
+from model.frequencies import resonance_peak
 from model.hydro.coefficients import HydroCoefficients
 from model.loads.channels import MOTION_CHANNELS
-from model.loads.peaks import resonance_peak
 from model.loads.resultants import HEEL
 from model.loads.statistics import Statistics, stack
 from model.mooring.system import MooringState, mooring_state

@@ -11,8 +11,7 @@ import numpy as np
 
 from fowtio.alerts import require_plausible
 from fowtio.floater.bem.sources import HEADINGS
-from fowtio.floater.from_hull import NewStudy, propose_study
-from fowtio.floater.load_cases import initial_cases
+from fowtio.floater.from_hull import NewStudy, initial_cases, propose_study
 from fowtio.floater.turbine import read_turbine
 from fowtio.lifetime.fatigue.study import FatigueStudy, fatigue_study
 from fowtio.optimisation.design import Design, Foundation, fatigue_settings

@@ -40,8 +40,7 @@ from fowtio.report.document import (
 )
 from fowtio.report.drawing import Picture
 from fowtio.report.provenance import input_table, versions
-from fowtio.report.table import Table, columns
-from fowtio.report.wording import typeset_numbers, with_options, without_options
+from fowtio.report.table import Table, columns, typeset_numbers, with_options, without_options
 from fowtio.resources import template_folder
 from fowtio.study.case import IMAGES, Commission
 

@@ -41,13 +41,15 @@ from fowtio.study.parts import (
     GEOMETRY,
     MATRIX,
     MEMBERS,
+    ROTOR,
     Coefficient,
     Parts,
+    RotorEntry,
     read_geometry,
     read_members,
+    rotor_entry,
 )
 from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, read_references
-from fowtio.study.rotor import ROTOR, RotorEntry, rotor_entry
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.drag.linearisation import DRAG_MODELS

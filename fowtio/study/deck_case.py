@@ -10,7 +10,7 @@ from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.deck.deck import Deck
 from fowtio.deck.inflowwind import HubWind
 from fowtio.errors import FormatError
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.environment.sea import SeaState
 
 _SLOW_IDLING = 85.0  # deg of blade pitch; at 80°, the NREL 5 MW rotor has a tip-speed ratio of 0.24

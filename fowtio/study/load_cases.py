@@ -16,7 +16,7 @@ from fowtio.formats.text import number as read_number
 from fowtio.formats.text import read_lines
 from fowtio.study.form import Contents, Table, Value
 from fowtio.study.kinds import TEXT, Kind, choice, number, opened
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.environment.current import Current
 from model.environment.sea import KINDS, SeaState
 

@@ -1,9 +1,11 @@
-"""Aerodynamic data of blades and tower."""
+"""Aerodynamic data of blades and tower, and the condition of a rotor that does not operate."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field
 from functools import cached_property
+
+import numpy as np
 
 from model.aero.blade_element import BladeElementRotor, BladeSections, WakeModel, blade_performance
 from model.aero.performance import RotorPerformance
@@ -69,3 +71,26 @@ class Aerodynamics:
     @cached_property
     def _performance(self) -> dict[tuple[float, ...], RotorPerformance]:
         return {}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Parked:
+    """A parked or idling rotor.
+
+    Attributes
+    ----------
+    yaw_error : float
+        Direction of the wind in the axes of the nacelle [rad].
+    blade_pitch : float
+        [rad]
+    azimuth : float or None
+        Of the first blade, in the direction of rotation from the top [rad]. With None, the mean
+        loads are averaged over the azimuth, and the extremes cover all azimuths.
+    idling : bool
+        Whether the rotor turns freely, at the speed at which the mean torque vanishes.
+    """
+
+    yaw_error: float = 0.0
+    blade_pitch: float = np.pi / 2
+    azimuth: float | None = None
+    idling: bool = False

@@ -6,9 +6,8 @@ from collections.abc import Iterable, Sequence
 
 import numpy as np
 
-from model.dynamics.channels import ForceChannels
 from model.dynamics.dofs import Dofs
-from model.dynamics.force import Channel
+from model.dynamics.force import Channel, ForceChannels
 from model.mooring.dynamic import LineResponse, at_frequencies
 from model.mooring.quasi_static import MeanRestoring
 from model.mooring.system import MooringState, MooringSystem, mooring_state

@@ -11,10 +11,9 @@ from model.drag.drift_damping import DriftDrag
 from model.drag.forces import DriftDamping, MeanDrag, MorisonDrag, SplashZoneDrag, ThirdOrderDrag
 from model.drag.linearisation import DRAG_MODELS, linear_drag_model
 from model.dynamics import solve as solver
-from model.dynamics.channels import ForceChannels
 from model.dynamics.dofs import PLATFORM, Dofs, reindex
 from model.dynamics.excitation import Excitation
-from model.dynamics.force import Force
+from model.dynamics.force import Force, ForceChannels
 from model.dynamics.settings import Settings
 from model.hydro.forces import SecondOrderWaves
 from model.mooring.channels import solved_tensions

@@ -15,7 +15,7 @@ from fowtio.analysis.analyse import iter_results
 from fowtio.lifetime.load_table import load_table
 from fowtio.report.serialise import plain
 from fowtio.validation.compare.sources import read_source
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.loads.statistics import ESTIMATES
 
 STUDY = """--- FOWTIO STUDY FILE ---

@@ -13,7 +13,7 @@ from fowtio.analysis.study_points import assemble_study
 from fowtio.checks import assembly_alerts, loads_alerts, results
 from fowtio.deck.deck import read_deck
 from fowtio.deck.turbine.servodyn import VariableSpeed
-from fowtio.study.rotor import RotorEntry
+from fowtio.study.parts import RotorEntry
 from model.aero.performance import rotor_derivatives
 from model.environment.sea import SeaState
 from model.linearisation.rotor import performance_through

@@ -14,7 +14,7 @@ from fowtio.deck.deck import read_deck
 from fowtio.errors import CaseError, ModelError
 from fowtio.study.case import STUDY_FILE, load
 from fowtio.study.form import read_form
-from fowtio.study.rotor import rotor_entry
+from fowtio.study.parts import rotor_entry
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings
 from model.environment.rotor_wind import rotor_sensitivity

@@ -18,9 +18,8 @@ from fmu_samples import WIND_SPEEDS, make, oscillator, scheduled
 
 import fowtio
 from fowtio.fmu.archive import write_fmu
-from fowtio.fmu.runtime.arrays import model_arrays
+from fowtio.fmu.runtime.arrays import model_arrays, pack_arrays
 from fowtio.fmu.runtime.binary import find_compiler, runtime_sources
-from fowtio.fmu.runtime.data_file import pack_arrays
 from fowtio.fmu.tables import rotor_table
 from model.rotor.closed_loop import RotorInWind
 

@@ -31,8 +31,7 @@ from fmu_samples import (
 from fowtio.errors import ModelError
 from fowtio.fmu.archive import write_fmu
 from fowtio.fmu.runtime import binary
-from fowtio.fmu.runtime.arrays import model_arrays
-from fowtio.fmu.runtime.data_file import DATA_FILE, pack_arrays
+from fowtio.fmu.runtime.arrays import DATA_FILE, model_arrays, pack_arrays
 from fowtio.fmu.simulation.runner import Runner
 from fowtio.fmu.tables import REPEAT_PERIOD, Inside
 from model.mooring.dynamic import nonlinear_variance_factor

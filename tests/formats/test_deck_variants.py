@@ -22,7 +22,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.openfast.input import read_input
 from fowtio.validation.openfast.version5 import is_version_5, write_version_5
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.conventions import rigid_mass, weight_stiffness
 from model.dynamics.settings import Settings
 from model.environment.airy import wavenumber

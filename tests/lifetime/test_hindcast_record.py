@@ -7,7 +7,7 @@ import xarray as xr
 
 from fowtio.errors import FowtioError
 from fowtio.lifetime.sources import read_cases
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.environment.sea import wave_spectrum
 
 RECORD = """time,ws10 (kn),wind from direction,hs,hs_sea,tp_sea,thq_sea,\

@@ -17,7 +17,7 @@ from fowtio.progress import sent_to
 from fowtio.resources import case_folder
 from fowtio.study.case import load
 from fowtio.validation.openfast.runs import Plan, find_program, reference_table, run_all, write_runs
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.conventions import PLATFORM_DOFS
 from model.mooring.system import mooring_state
 from model.structure.blade import BLADE_DOFS

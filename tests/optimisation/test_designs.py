@@ -10,7 +10,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.variants import analyse_designs, can_batch
 from fowtio.optimisation.evaluate import evaluate
 from fowtio.optimisation.run import designs_of
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.design.quantities import QUANTITIES, RESPONSE, Constraint, check_name
 from model.design.space import DesignSpace, DesignVariable
 from model.environment.current import Current

@@ -12,9 +12,8 @@ from fowtio.checks.equilibrium import _rotor_damping
 from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
 from fowtio.errors import ModelError
-from model.aero.aerodynamics import Aerodynamics
+from model.aero.aerodynamics import Aerodynamics, Parked
 from model.aero.blade_element import BladeSections
-from model.aero.parked import Parked
 from model.aero.tower import TowerDrag, with_tower_drag
 from model.aeroelastic.aerodynamics import Airflow
 from model.aeroelastic.stability import blade_damping

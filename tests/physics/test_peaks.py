@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.loads.peaks import resonance_peak
+from model.frequencies import resonance_peak
 
 
 def test_the_peak_of_an_oscillator_between_the_points_of_a_grid():

@@ -18,9 +18,8 @@ from fowtio.report.drawing import Picture
 from fowtio.report.folder import write_document
 from fowtio.report.html import to_html
 from fowtio.report.serialise import plain
-from fowtio.report.table import Table, columns
+from fowtio.report.table import Table, columns, typeset_numbers, without_options
 from fowtio.report.terminal import to_text
-from fowtio.report.wording import typeset_numbers, without_options
 from fowtio.validation.criteria import PREDICTION, Check
 from fowtio.validation.overview import heat_map, tolerances
 from fowtio.validation.results import Case

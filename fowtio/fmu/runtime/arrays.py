@@ -1,11 +1,15 @@
-"""The description of an FMU as the named arrays that templates/fmu/model.h loads."""
+"""An FMU as the named arrays of templates/fmu/model.h, and the data file that holds them."""
 
 from __future__ import annotations
 
+import struct
+import zlib
 from collections.abc import Iterable, Mapping, Sequence
 
 import numpy as np
+from numpy.typing import ArrayLike
 
+from fowtio.errors import ModelError
 from fowtio.fmu.description import MEASURED_WIND, SEAS, WIND_MEMORY, Description, Variable
 from fowtio.fmu.runtime.rotor_arrays import grouped, rotor_arrays
 from fowtio.fmu.tables import (
@@ -35,6 +39,9 @@ NAMED_PARAMETERS = (
 )
 PLAIN_INPUT, WAVE_INPUT, WIND_INPUT, CONTROL_INPUT = range(4)
 UNBOUNDED = 1e300
+DATA_FILE = "resources/model.bin"
+MAGIC = b"fowtio\0\1"  # the last byte is the version of the format
+RANK = 5
 
 
 def model_arrays(d: Description) -> dict:
@@ -177,3 +184,27 @@ def _periodic(d: Description, table: PeriodicTable) -> dict:
         "speed": table.speed,
         "blade": [d.rows.index(name) for rows in table.blade for name in rows],
     }
+
+
+def pack_arrays(token: str, arrays: Mapping[str, ArrayLike]) -> bytes:
+    """Return the file of the model with this GUID or instantiation token.
+
+    A complex array gets a last axis of real and imaginary parts.
+
+    Raises
+    ------
+    ModelError
+        A number is not finite.
+    """
+    parts = [struct.pack("<I48s", len(arrays), token.encode())]
+    for name, values in arrays.items():
+        array = np.asarray(values)
+        if np.iscomplexobj(array):
+            array = np.stack([array.real, array.imag], axis=-1)
+        if not np.all(np.isfinite(array)):
+            raise ModelError(f"the FMU's array {name} holds a number that is not finite")
+        lengths = (*array.shape, *[1] * (RANK - array.ndim))
+        parts += [struct.pack(f"<44s{RANK}I", name.encode(), *lengths)]
+        parts += [array.astype("<f8").tobytes()]
+    body = b"".join(parts)
+    return MAGIC + struct.pack("<I", zlib.adler32(body)) + body

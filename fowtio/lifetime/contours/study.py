@@ -22,8 +22,11 @@ from fowtio.study.site import Site
 from model.loads.resultants import BASE_MOMENT
 from model.metocean.contours import iform_surface
 from model.metocean.fit import bootstrap
-from model.metocean.joint_distribution import JointDistribution
-from model.metocean.marginal import marginal_mean, marginal_return_value
+from model.metocean.joint_distribution import (
+    JointDistribution,
+    marginal_mean,
+    marginal_return_value,
+)
 
 REFERENCE_PERIOD = 1.0  # years: of the isolines beside those of the return period
 

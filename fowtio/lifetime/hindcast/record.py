@@ -22,7 +22,7 @@ from fowtio.lifetime.hindcast.plausibility import doubtful_values, storms_in_gap
 from fowtio.lifetime.interpolation.population import Population, population
 from fowtio.study.load_case_table import MIN_COVERAGE, Conditions
 from fowtio.study.site import Site
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.environment.current import Current

@@ -11,7 +11,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.study.site import Site
-from model.aero.parked import Parked
+from model.aero.aerodynamics import Parked
 from model.describe import brief_repr
 from model.environment.current import Current, current_velocity
 from model.environment.sea import SeaState, equivalent_sea

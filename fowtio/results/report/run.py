@@ -23,13 +23,13 @@ from fowtio.report.folder import write_document
 from fowtio.report.quantities import display_unit, dof_label, dof_list, tension_channels
 from fowtio.report.table import number
 from fowtio.results import tables
-from fowtio.results.cables import cable_data, cable_table
 from fowtio.results.dataset import attributes, variables
 from fowtio.results.inputs import input_files, origin, repeat_command
 from fowtio.results.labelled import channel_statistics
 from fowtio.results.report.assembly import mode_data, study_path
 from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults, collect_results
+from fowtio.results.tables import cable_data, cable_table
 from model.conventions import dof_unit
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.qtf import QTF

@@ -14,10 +14,15 @@ from fowtio.report.quantities import display_unit, squared
 from fowtio.report.table import Table, columns, joined
 from fowtio.report.workbook import Numbers
 from fowtio.results import tables
-from fowtio.results.cables import cable_table
 from fowtio.results.dataset import CONVENTIONS
 from fowtio.results.inputs import origin, repeat_command
-from fowtio.results.tables import conditions_label, has_rotation, has_wind, main_headings
+from fowtio.results.tables import (
+    cable_table,
+    conditions_label,
+    has_rotation,
+    has_wind,
+    main_headings,
+)
 
 
 def workbook_sheets(
