@@ -23,7 +23,7 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.study_points import assemble_study
 from fowtio.report.table import Table, columns
 from fowtio.validation.decay import compare_decay
@@ -72,7 +72,7 @@ def main() -> None:
     print(*tables, sep="\n\n")
 
 
-def openfast(model: Assembly) -> tuple[Estimate, float]:
+def openfast(model: OperatingPoints) -> tuple[Estimate, float]:
     """Return the spectra of OpenFAST's six runs in white noise, and their time step [s]."""
     found = fowtio.validate(model, model.model.source.study.references[0], quadratic_drag=False)
     names = [channel.name for channel in found.channels]

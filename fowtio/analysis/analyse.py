@@ -16,7 +16,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly, assemble_model
+from fowtio.analysis.assembly import OperatingPoints, assemble_model
 from fowtio.analysis.batches import Batch, batches
 from fowtio.analysis.excitation import batch_excitation
 from fowtio.analysis.load_case import LoadCase
@@ -50,7 +50,7 @@ def analyse(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Resu
     return solve_cases(assemble_model(model, cases, settings))
 
 
-def solve_cases(points: Assembly, cases: Sequence[LoadCase] | None = None) -> Results:
+def solve_cases(points: OperatingPoints, cases: Sequence[LoadCase] | None = None) -> Results:
     """Return the results of the load cases of operating points, or of others; see `analyse`."""
     if cases is not None:
         points = points.with_cases(cases)
@@ -64,7 +64,7 @@ def solve_cases(points: Assembly, cases: Sequence[LoadCase] | None = None) -> Re
     )
 
 
-def iter_results(points: Assembly) -> Iterator[LoadCaseResult]:
+def iter_results(points: OperatingPoints) -> Iterator[LoadCaseResult]:
     """Yield the results batch by batch, not in the order of the load cases, and retain none."""
     # Locked rotors supply only extremes, so their rainflow cycles need not be counted.
     locked = replace(points, settings=replace(points.settings, del_method="dirlik"))

@@ -17,7 +17,7 @@ from model.mooring.system import MooringState
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Assembly:
+class OperatingPoints:
     """A model at the operating points of load cases: what `check` and `modes` report.
 
     Attributes
@@ -53,13 +53,13 @@ class Assembly:
         cases = self.cases_by_point.get(point)
         return f"{point.label} ({cases[0].name})" if ambiguous and cases else point.label
 
-    def with_cases(self, cases: Sequence[LoadCase]) -> Assembly:
+    def with_cases(self, cases: Sequence[LoadCase]) -> OperatingPoints:
         """Return the model at other load cases; only new operating points are computed."""
         for case in cases:
             require_type("a load case", case, LoadCase, "fowtio.LoadCase")
         known = {point.operation: point for point in self.points}
         points = dict.fromkeys(operating_points(self.model, cases, self.settings, known))
-        return Assembly(
+        return OperatingPoints(
             model=self.model,
             settings=self.settings,
             cases=tuple(cases),
@@ -92,12 +92,12 @@ def named_case(cases: Sequence[LoadCase], name: str) -> LoadCase:
     raise ModelError(f"no load case is named {name!r}; there are {names}")
 
 
-def assemble_model(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Assembly:
+def assemble_model(model: Model, cases: Sequence[LoadCase], settings: Settings) -> OperatingPoints:
     """Compute the operating points of load cases; see `operating_points` for the errors."""
-    return Assembly(model=model, settings=settings, cases=(), points=()).with_cases(cases)
+    return OperatingPoints(model=model, settings=settings, cases=(), points=()).with_cases(cases)
 
 
-def as_assembly(model: Model | Assembly) -> Assembly:
+def as_assembly(model: Model | OperatingPoints) -> OperatingPoints:
     """Return a model with the load cases and settings of its study; results keep their own.
 
     Raises
@@ -105,7 +105,7 @@ def as_assembly(model: Model | Assembly) -> Assembly:
     ModelError
         The model was not built from a study.
     """
-    if isinstance(model, Assembly):
+    if isinstance(model, OperatingPoints):
         return model
     require_type("model", model, Model, "the result of fowtio.build or fowtio.analyse")
     if model.source is None:

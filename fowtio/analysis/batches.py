@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.excitation import wave_drift
 from fowtio.analysis.frequencies import load_case_grid, sea_edges
 from fowtio.analysis.load_case import LoadCase
@@ -43,7 +43,7 @@ class Batch:
     resolved_lines: bool = False
 
 
-def batches(points: Assembly) -> Iterator[Batch]:
+def batches(points: OperatingPoints) -> Iterator[Batch]:
     """Yield the load cases in groups that share operating point, rotor simulation and QTF."""
     model, settings = points.model, points.settings
     for point, cases in points.cases_by_point.items():

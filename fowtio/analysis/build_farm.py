@@ -23,7 +23,7 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.formats.recording import recording
 from fowtio.study.case import Study, load
 from fowtio.study.deck_case import deck_load_case
-from fowtio.study.farm import FloaterEntry, Layout, WindEntry
+from fowtio.study.farm import FarmLayout, FloaterEntry, WindEntry
 from fowtio.study.source import FarmSource
 from model.mooring.network import MooringSystem
 from model.values import differences
@@ -86,7 +86,7 @@ def _winds(
         yield row.state, own._replace(turbulence=own.turbulence or None)
 
 
-def _own_cases(model: Model, layout: Layout, notes: list[str | Alert]) -> tuple[LoadCase, ...]:
+def _own_cases(model: Model, layout: FarmLayout, notes: list[str | Alert]) -> tuple[LoadCase, ...]:
     """Return the load cases of a floater; FAST.Farm's ambient wind replaces that of its deck."""
     source = model.source
     assert source is not None

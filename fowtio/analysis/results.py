@@ -8,7 +8,7 @@ from functools import cached_property
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
@@ -136,7 +136,7 @@ class LoadCaseResult:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Results(Assembly):
+class Results(OperatingPoints):
     """The results of load cases, by position (`results[0]`) or by name (`results["storm"]`)."""
 
     loads: tuple[LoadCaseResult, ...]

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from fowtio.analysis.assembly import Assembly, assemble_model, cases_at_speeds, steady_case
+from fowtio.analysis.assembly import OperatingPoints, assemble_model, cases_at_speeds, steady_case
 from fowtio.analysis.build import build
 from fowtio.analysis.load_case import LoadCase
 from fowtio.study.case import Study, load
@@ -14,7 +14,7 @@ from fowtio.study.case import Study, load
 
 def assemble_study(
     study: Study, *, cases: Sequence[LoadCase] | None = None, speeds: Sequence[float] | None = None
-) -> Assembly:
+) -> OperatingPoints:
     """Read a study, and assemble its model at its own load cases or at others.
 
     For `speeds` [m/s], see `cases_at_speeds`.
@@ -27,7 +27,7 @@ def assemble_study(
     return assemble_model(model, cases, study.settings)
 
 
-def check_study(path: Study | str | Path) -> Assembly:
+def check_study(path: Study | str | Path) -> OperatingPoints:
     """Read a study or deck, and assemble it at its load cases and at all its linearisations.
 
     Raises

@@ -11,7 +11,7 @@ import numpy as np
 
 from fowtio.alerts import require_plausible
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import Assembly, as_assembly, assemble_model
+from fowtio.analysis.assembly import OperatingPoints, as_assembly, assemble_model
 from fowtio.analysis.build import build, with_coefficients
 from fowtio.analysis.coefficients import present_value
 from fowtio.analysis.model import Model
@@ -172,7 +172,7 @@ def _marked(study: Study, chosen: Sequence[int]) -> Study:
     )
 
 
-def _observation(assembly: Assembly, row: Row) -> Observation | None:
+def _observation(assembly: OperatingPoints, row: Row) -> Observation | None:
     if isinstance(row, DecayReference):
         return DecayObservation(compare_decay(assembly, row))
     if is_frequency_table(row.files[0], row.sheet):
@@ -227,7 +227,7 @@ def _coefficients(
     return [replace(c, fit=True) for c in free], [replace(c, fit=False) for c in fixed]
 
 
-def _typical_size(row: Coefficient, assembly: Assembly) -> float:
+def _typical_size(row: Coefficient, assembly: OperatingPoints) -> float:
     """The coefficient that gives TYPICAL_DAMPING at TYPICAL_AMPLITUDE; 1 for drag."""
     point, hydro = assembly.points[0], assembly.model.hydro
     dof = next((d for d in row.targets if d in point.system.dofs), None)
@@ -241,7 +241,10 @@ def _typical_size(row: Coefficient, assembly: Assembly) -> float:
 
 
 def _changes(
-    rows: Sequence[Row], found: Sequence[Observation | None], before: Assembly, after: Assembly
+    rows: Sequence[Row],
+    found: Sequence[Observation | None],
+    before: OperatingPoints,
+    after: OperatingPoints,
 ) -> Iterator[Change]:
     for row, own in zip(rows, found, strict=True):
         title = row.state if isinstance(row, Reference) else row.title

@@ -26,7 +26,7 @@ _OFFSET = 30.0  # a constant residual, which makes the tolerance on χ² absolut
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Estimate:
+class ParameterEstimate:
     """The fit of p parameters.
 
     Attributes
@@ -57,7 +57,7 @@ def estimate(
     start: np.ndarray,
     bounds: np.ndarray,
     size: np.ndarray,
-) -> Estimate:
+) -> ParameterEstimate:
     """Fit non-negative parameters with start values (p,), bounds (2, p) and typical sizes (p,).
 
     The intervals are widened by √(χ² / degrees of freedom) if that exceeds 1.
@@ -94,7 +94,7 @@ def estimate(
     rise = chi2.ppf(LEVEL, 1) * max(left @ left / max(freedom, 1), 1.0)
     steps = [_profile(jacobian, left, limits - u, k, rise) for k in range(len(u))]
     covariance = np.linalg.inv(found.jac.T @ found.jac)
-    return Estimate(
+    return ParameterEstimate(
         value=(u * size).clip(*bounds),
         interval=(u[:, None] + steps) * size[:, None],
         correlation=covariance / np.sqrt(np.outer(*[np.diag(covariance)] * 2)),

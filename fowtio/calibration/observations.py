@@ -11,7 +11,7 @@ import numpy as np
 from scipy.signal import periodogram
 
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import Assembly, steady_case
+from fowtio.analysis.assembly import OperatingPoints, steady_case
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.series.channels import WAVE
@@ -58,13 +58,13 @@ class DecayObservation:
         """The channel that decays."""
         return [self.decay.channel]
 
-    def residuals(self, assembly: Assembly) -> np.ndarray:
+    def residuals(self, assembly: OperatingPoints) -> np.ndarray:
         """Return the differences (2,) of the damping ratios, decorrelated."""
         measured, model = np.transpose([s[-2:] for s in self.statistics(assembly)])
         covariance = self.decay.fit.level_covariance + np.diag(MODEL_ERROR * measured) ** 2
         return np.linalg.solve(np.linalg.cholesky(covariance), model - measured)
 
-    def statistics(self, assembly: Assembly) -> Iterator[Statistic]:
+    def statistics(self, assembly: OperatingPoints) -> Iterator[Statistic]:
         """Yield the damping ratios."""
         fit, channel = self.decay.fit, self.decay.channel
         model = channel_decay(assembly.point_of(self.case), channel, fit.levels).damping
@@ -108,7 +108,7 @@ class RecordObservation:
         small = negligible(std, std, self.initial.model.structure.hub_height)
         return [name for name in names if name in self.channels or (name, "std") not in small]
 
-    def residuals(self, assembly: Assembly) -> np.ndarray:
+    def residuals(self, assembly: OperatingPoints) -> np.ndarray:
         """Return the errors of σ in all bands over their standard errors."""
         (result,) = solve_cases(assembly, [self.case])
         errors = []
@@ -118,7 +118,7 @@ class RecordObservation:
             errors.append((model - std) / np.sqrt(variance))
         return np.concatenate(errors)
 
-    def statistics(self, assembly: Assembly) -> Iterator[Statistic]:
+    def statistics(self, assembly: OperatingPoints) -> Iterator[Statistic]:
         """Yield the prediction of σ, of its part below the waves, and of the mean offset."""
         unchanged = assembly.model is self.initial.model
         (result,) = [self.initial] if unchanged else solve_cases(assembly, [self.case])

@@ -12,7 +12,7 @@ import numpy as np
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
-from fowtio.calibration.estimation import Estimate
+from fowtio.calibration.estimation import ParameterEstimate
 from fowtio.study.case import STUDY_FILE, Study
 from fowtio.study.parts import COEFFICIENTS, Coefficient
 from fowtio.study.writing import EditedFile
@@ -43,7 +43,9 @@ class FittedCoefficient:
     status: str
 
     @classmethod
-    def of(cls, row: Coefficient, initial: float, found: Estimate, k: int) -> FittedCoefficient:
+    def of(
+        cls, row: Coefficient, initial: float, found: ParameterEstimate, k: int
+    ) -> FittedCoefficient:
         """Return parameter k of an estimate, rounded to the five digits of the study file."""
         low, high = found.interval[k].tolist()
         status = UPPER_LIMIT if np.isclose(low, row.minimum, atol=0) else IDENTIFIED
@@ -92,7 +94,7 @@ class Calibration:
         With the fitted coefficients, for `analyse` and the other functions.
     coefficients : tuple of FittedCoefficient
         Each has `name`, `unit`, `initial`, `value`, `status` and the 95 % interval `low`, `high`.
-    estimate : Estimate
+    estimate : ParameterEstimate
         With `correlation`, `chi_square` and its degrees of `freedom`.
     changes : tuple of Change
         Statistics of all cases, with `error_before` and `error_after`.
@@ -104,7 +106,7 @@ class Calibration:
 
     model: Model
     coefficients: tuple[FittedCoefficient, ...]
-    estimate: Estimate
+    estimate: ParameterEstimate
     changes: tuple[Change, ...]
     fitted_channels: Mapping[int, Sequence[str]]
     arguments: tuple[str, ...]

@@ -11,7 +11,7 @@ from dataclasses import replace
 from weakref import WeakKeyDictionary
 
 from fowtio.alerts import INFO, Alert, by_severity, require_plausible
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
@@ -133,7 +133,7 @@ def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, 
     return tuple(by_severity(_merged(out)))
 
 
-def assembly_alerts(assembly: Assembly) -> tuple[Alert, ...]:
+def assembly_alerts(assembly: OperatingPoints) -> tuple[Alert, ...]:
     """Return the `model_alerts` of an assembly."""
     return model_alerts(assembly.model, assembly.cases, assembly.points, assembly.settings)
 

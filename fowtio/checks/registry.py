@@ -19,7 +19,7 @@ Finding = str | tuple[str, str] | tuple[str, str, str]
 
 
 @dataclass(frozen=True)
-class Check:
+class PlausibilityCheck:
     """A registered check.
 
     Attributes
@@ -36,7 +36,7 @@ class Check:
     find: Callable[..., Iterator[Finding]]
 
 
-CHECKS: dict[str, list[Check]] = {  # by subject, with the arguments of its checks
+CHECKS: dict[str, list[PlausibilityCheck]] = {  # by subject, with the arguments of its checks
     "input": [],  # model
     "hydrodyn": [],  # model, the HydroDyn file that it was read from
     "site": [],  # model, site
@@ -54,7 +54,7 @@ def check(subject: str, code: str, severity: str, remedy: str) -> Callable:
     """Return a decorator that registers a check under a subject of `CHECKS`."""
 
     def register(find: Callable[..., Iterator[Finding]]) -> Callable[..., Iterator[Finding]]:
-        CHECKS[subject].append(Check(code, severity, remedy, find))
+        CHECKS[subject].append(PlausibilityCheck(code, severity, remedy, find))
         return find
 
     return register

@@ -19,7 +19,7 @@ from fowtio.deck.layouts import (
     coefficient_columns,
 )
 from fowtio.errors import FormatError
-from fowtio.formats.openfast.input import InputFile, Table, unquote
+from fowtio.formats.openfast.input import InputFile, InputTable, unquote
 from fowtio.formats.text import is_number, number
 from model.strip.members import FaceDrag, Filling, Joint, Members, StripMember
 from model.strip.shape import MemberShape, between
@@ -40,7 +40,7 @@ _PREFIX = {_SIMPLE: "Simpl", _BY_DEPTH: "Dpth", _BY_MEMBER: "Member"}
 class _Row:
     """A table of one row, because the rows of HydroDyn's tables may differ in length."""
 
-    table: Table
+    table: InputTable
     names: frozenset[str]  # of the columns that it has, in lower case
 
     def error(self, expected: str, found: str, hint: str = "") -> FormatError:
@@ -74,7 +74,7 @@ class _Row:
         return rows[key]
 
 
-def _rows(table: Table, last_required: str = "") -> list[_Row]:
+def _rows(table: InputTable, last_required: str = "") -> list[_Row]:
     """Split a table into rows. After the last required column, any text begins a comment."""
     names, rows = [name.lower() for name in table.columns], []
     last = names.index(last_required.lower()) if last_required.lower() in names else len(names)
@@ -85,7 +85,7 @@ def _rows(table: Table, last_required: str = "") -> list[_Row]:
     return rows
 
 
-def _keyed(table: Table, column: str, last_required: str = "") -> dict[str, _Row]:
+def _keyed(table: InputTable, column: str, last_required: str = "") -> dict[str, _Row]:
     rows: dict[str, _Row] = {}
     for row in _rows(table, last_required):
         if rows.setdefault(row.key(column), row) is not row:
@@ -102,7 +102,7 @@ def _elevations(rows: list[_Row], column: str) -> np.ndarray:
     return z
 
 
-def coefficient_table(deck: InputFile, model: int, rectangular: bool = False) -> Table:
+def coefficient_table(deck: InputFile, model: int, rectangular: bool = False) -> InputTable:
     """Return the table of a coefficient model (MCoefMod): 1 simple, 2 by depth, 3 by member."""
     columns = coefficient_columns(_PREFIX[model], model == _BY_MEMBER, rectangular)
     if model == _SIMPLE:
@@ -209,7 +209,7 @@ def _segments(
     tables: _Tables, row: _Row, shape: MemberShape, order: list[int], potential_flow: bool
 ) -> Iterator[StripMember]:
     """Divide a member at the elevations of the tables of coefficients and marine growth."""
-    source = _Coefficients(tables, row, shape, order)
+    source = _MemberCoefficients(tables, row, shape, order)
     potential = row.text("PropPot").lower().strip(".")[:1] in ("t", "1") and potential_flow
     levels = _elevations(tables.growth, "MGDpth")
     cuts = sorted({0.0, 1.0, *map(shape.fraction_below, [*levels, *source.levels])})
@@ -235,7 +235,7 @@ def _segments(
         )
 
 
-class _Coefficients:
+class _MemberCoefficients:
     """The rows that give the coefficients of one member."""
 
     def __init__(self, tables: _Tables, row: _Row, shape: MemberShape, order: list[int]):

@@ -12,7 +12,7 @@ import numpy as np
 from fowtio.deck.layouts import with_distinct_names
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
-from fowtio.formats.openfast.input import InputFile, Table, gives, read_input
+from fowtio.formats.openfast.input import InputFile, InputTable, gives, read_input
 from model.conventions import rotation
 from model.dynamics.rigid_body import RigidBody, joined
 
@@ -117,11 +117,11 @@ def _member_bodies(deck: InputFile, position: dict[int, np.ndarray]) -> Iterator
             yield RigidBody(mass=mass, centre=start + x * (end - start), inertia=inertia)
 
 
-def _has(table: Table, column: str) -> bool:
+def _has(table: InputTable, column: str) -> bool:
     return column.lower() in [name.lower() for name in table.columns]
 
 
-def _rows(table: Table, key: str, columns: list[str]) -> dict[int, np.ndarray]:
+def _rows(table: InputTable, key: str, columns: list[str]) -> dict[int, np.ndarray]:
     values = np.transpose([table.numbers(name) for name in columns])
     return dict(zip(table.integers(key).tolist(), values, strict=True))
 
@@ -147,7 +147,7 @@ def _member_axes(direction: np.ndarray) -> np.ndarray:
     return np.column_stack([x, np.cross(z, x), z])
 
 
-def _section_axes(deck: InputFile, members: Table, k: int, axes: np.ndarray) -> np.ndarray:
+def _section_axes(deck: InputFile, members: InputTable, k: int, axes: np.ndarray) -> np.ndarray:
     """Rotate the axes of member k by MSpin. Before OpenFAST 4.1, the column is a COSMID."""
     if len(members.rows[k]) < 7 or len(members.columns) < 7:
         return axes

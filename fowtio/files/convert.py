@@ -50,7 +50,7 @@ class Conversion:
 
 
 @dataclass(frozen=True, kw_only=True)
-class _Family:
+class _FormatFamily:
     """Equivalent formats: options that apply, format to write by suffix, names of all of them."""
 
     name: str
@@ -119,7 +119,7 @@ def convert(
     )
 
 
-def _target_format(family: _Family, source: Path, target: Path, to: str | None) -> str:
+def _target_format(family: _FormatFamily, source: Path, target: Path, to: str | None) -> str:
     """Return the name of the format to write."""
     known = ", ".join(family.targets)
     if to is not None:
@@ -244,7 +244,7 @@ def _convert_results(source: Path, target: Path, to: str, options: dict[str, Any
     return [target / name for name in names], []
 
 
-_HYDRO = _Family(
+_HYDRO = _FormatFamily(
     name="coefficients",
     options=(
         *("body", "length", "target_length", "density", "gravity", "depth"),
@@ -254,14 +254,14 @@ _HYDRO = _Family(
     targets=("wamit", "capytaine"),
     convert=_convert_hydro,
 )
-_MOORING = _Family(
+_MOORING = _FormatFamily(
     name="moorings",
     options=("depth", "gravity", "density"),
     suffixes={},
     targets=("map", "moordyn", "moordyn1"),
     convert=_convert_mooring,
 )
-_SERIES = _Family(
+_SERIES = _FormatFamily(
     name="time series",
     options=(),
     suffixes={".outb": "outb", ".out": "out", ".csv": "csv", ".nc": "netcdf"},
@@ -272,14 +272,14 @@ _FAMILIES = {
     MAP.name: _MOORING,
     MOORDYN.name: _MOORING,
     **{known.name: _SERIES for known in SERIES_FORMATS},
-    METOCEAN.name: _Family(
+    METOCEAN.name: _FormatFamily(
         name="a metocean record",
         options=(),
         suffixes={".csv": "csv"},
         targets=("csv",),
         convert=_convert_metocean,
     ),
-    RESULTS.name: _Family(
+    RESULTS.name: _FormatFamily(
         name="results", options=(), suffixes={"": "csv"}, targets=("csv",), convert=_convert_results
     ),
 }

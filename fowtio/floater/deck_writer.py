@@ -22,7 +22,7 @@ from fowtio.formats.openfast.edit import set_matrix, set_table, set_values
 from fowtio.resources import case_folder
 from fowtio.study.case import STUDY_FILE
 from fowtio.study.writing import form_text
-from model.design.floater import Floater
+from model.design.floater import MooredHull
 from model.design.hull import Member
 from model.design.rope_moorings import SEGMENT
 from model.dynamics.rigid_body import RigidBody
@@ -86,7 +86,7 @@ class DeckPlan:
 
 
 def floater_plan(
-    floater: Floater, hydro: HydroCoefficients, turbine: str, name: str, title: str
+    floater: MooredHull, hydro: HydroCoefficients, turbine: str, name: str, title: str
 ) -> DeckPlan:
     """Return the plan with the mass, drag members and moorings of a floater."""
     return DeckPlan(

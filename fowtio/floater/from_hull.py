@@ -21,7 +21,7 @@ from fowtio.study.hull import HullFile, read_hull
 from fowtio.study.site import Site, load_site
 from model.conventions import weight_stiffness
 from model.design.cost import CostItem, floater_cost
-from model.design.floater import Floater, float_hull
+from model.design.floater import MooredHull, float_hull
 from model.design.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
 from model.environment.sea import shortest_period
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
@@ -56,7 +56,7 @@ class NewStudy:
     study: Path
     hull: HullFile
     turbine: Turbine
-    platform: Floater
+    platform: MooredHull
     moorings: StationKeeping
     load: float
     source: HydroSource | None = None  # by default `quick_coefficients`

@@ -22,7 +22,7 @@ from model.aero.performance import (
     rotor_derivatives,
     rotor_performance,
 )
-from model.design.floater import Floater, TurbineMass, float_hull
+from model.design.floater import MooredHull, TurbineMass, float_hull
 from model.design.hull import Hull
 from model.design.lines import LineType, spread_mooring
 from model.linearisation.table import TurbineTable, turbine_at
@@ -187,7 +187,7 @@ def turbine_mass(turbine: TurbineMatrices) -> TurbineMass:
 
 def ten_megawatt_floater(
     hull: Hull, anchor_radius: float, length: float, *, line: LineType, depth: float, **water: float
-) -> Floater:
+) -> MooredHull:
     """Return a hull on a `spread_mooring` under the DTU 10 MW turbine.
 
     Raises

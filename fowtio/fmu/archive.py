@@ -12,7 +12,7 @@ import jinja2
 
 import fowtio
 from fowtio.atomic import atomic_file, write_file
-from fowtio.fmu.description import Description, Variable
+from fowtio.fmu.description import Description, FmuVariable
 from fowtio.fmu.names import UNITS
 from fowtio.fmu.reference import reference_files
 from fowtio.fmu.runtime.arrays import DATA_FILE, model_arrays, pack_arrays
@@ -123,7 +123,7 @@ def _about(d: Description) -> dict:
     }
 
 
-def _documented(d: Description) -> list[tuple[str, list[Variable]]]:
+def _documented(d: Description) -> list[tuple[str, list[FmuVariable]]]:
     """Variables for the documentation, by their causality."""
     titles = {"Inputs": "input", "Outputs": "output", "Parameters": "parameter"}
     groups = {t: [v for v in d.variables if v.causality == c] for t, c in titles.items()}
@@ -136,7 +136,7 @@ def _structure(d: Description) -> dict:
     states = [index[v.name] for v in d.of_kind("state")]
     used = {v.unit for v in d.variables}
 
-    def unknowns(kind: str, of_states: Callable[[Variable], list[int]]) -> list:
+    def unknowns(kind: str, of_states: Callable[[FmuVariable], list[int]]) -> list:
         """Index of each variable, and the indices of what it depends on (None: everything)."""
         return [
             (index[v.name], sorted(of_states(v) + [index[n] for n in v.feeds]) if known else None)

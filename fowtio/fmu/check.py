@@ -52,7 +52,7 @@ class Finding:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Comparison:
+class RaoComparison:
     """RAOs of an FMU beside those of its state space.
 
     Attributes
@@ -257,7 +257,7 @@ def _record_starts(exported: Exported, seeds: int) -> np.ndarray:
 
 def compare_responses(
     exported: Exported, path: str | Path, drive: str, *, low: float = 0.005, high: float = 0.5
-) -> Comparison:
+) -> RaoComparison:
     """Compare the RAOs of an FMU without a nonlinear rotor with those of its state space.
 
     The FMU is driven in co-simulation by periodic waves of equal amplitude and random phases until
@@ -293,7 +293,9 @@ def compare_responses(
     gain = (modes.d + modes.state_response(omega))[:, rows]
     model = np.sum([gain[..., space.inputs.index(n)] * v[:, None] for n, v in columns.items()], 0)
     counted = excited(np.abs(model), [space.output_units[k] for k in rows])
-    return Comparison(omega=omega, channels=tuple(channels), fmu=fmu, model=model, counted=counted)
+    return RaoComparison(
+        omega=omega, channels=tuple(channels), fmu=fmu, model=model, counted=counted
+    )
 
 
 def _linear_channels(exported: Exported) -> dict[str, str]:
@@ -305,7 +307,7 @@ def _linear_channels(exported: Exported) -> dict[str, str]:
     return {v.channel: v.name for v in outputs if v.channel in known and v.channel not in others}
 
 
-def _evaluated(name: str, comparison: Comparison) -> Finding:
+def _evaluated(name: str, comparison: RaoComparison) -> Finding:
     """Result of a comparison of RAOs."""
     magnitude, phase = comparison.magnitude_error(), comparison.phase_error()
     worst = comparison.channels[int(np.argmax(magnitude))]

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, fields, is_dataclass, replace
 import numpy as np
 
 from fowtio.fmu.names import DISPLAY, NOMINAL, initial_name, input_name, output_name, si_unit
-from fowtio.fmu.tables import SEA_TOP, Inside, SeaTable, TurbulenceTable
+from fowtio.fmu.tables import SEA_TOP, FmuTables, SeaTable, TurbulenceTable
 from model.environment.sea import default_gamma
 from model.reduce.state_space import ModalForm, StateSpace, modal_form
 
@@ -34,7 +34,7 @@ GROUPS = (
 
 
 @dataclass(frozen=True, kw_only=True)
-class Variable:
+class FmuVariable:
     """One variable of the FMU.
 
     Attributes
@@ -136,13 +136,13 @@ class Description:
 
     identifier: str
     title: str
-    variables: tuple[Variable, ...]
+    variables: tuple[FmuVariable, ...]
     columns: tuple[str, ...]
     rows: tuple[str, ...]
     points: tuple[ModalForm, ...]
     wind_speed: tuple[float, ...]
     own: int
-    inside: Inside
+    inside: FmuTables
     reach: np.ndarray | None = None
     extra_states: tuple[str, ...] = ()
     input_column: tuple[int, ...] = ()
@@ -153,7 +153,7 @@ class Description:
     time_shift: float = 0.0
     notes: dict = field(default_factory=dict)
 
-    def of_kind(self, kind: str) -> tuple[Variable, ...]:
+    def of_kind(self, kind: str) -> tuple[FmuVariable, ...]:
         """Return the variables of one kind, in order."""
         return tuple(v for v in self.variables if v.kind == kind)
 
@@ -200,7 +200,7 @@ def describe(
     wind_speed: Sequence[float] = (0.0,),
     own: int = 0,
     reach: np.ndarray | None = None,
-    inside: Inside | None = None,
+    inside: FmuTables | None = None,
     inputs: Collection[str] | None = None,
     hidden: Collection[str] = (),
     model_exchange: bool = True,
@@ -222,7 +222,7 @@ def describe(
     notes : dict, optional
         Written into the FMU as JSON.
     """
-    inside = inside or Inside()
+    inside = inside or FmuTables()
     outside = [name for name in spaces[own].inputs if inputs is None or name in inputs]
     outside += [MEASURED_WIND] * (inside.wind_filter is not None)
     signals = _signals(spaces[own], inside, reach is not None)
@@ -234,7 +234,7 @@ def describe(
         identifier=identifier,
         title=title or identifier,
         variables=(
-            Variable(name="time", kind="time", index=0, unit="s", description="time"),
+            FmuVariable(name="time", kind="time", index=0, unit="s", description="time"),
             *_inputs(space, outside),
             *_parameters(space, inside, bool(outside)),
             *_constants(space),
@@ -259,7 +259,7 @@ def describe(
     )
 
 
-def _extra_states(scheduled: bool, inside: Inside) -> tuple[str, ...]:
+def _extra_states(scheduled: bool, inside: FmuTables) -> tuple[str, ...]:
     """Names of the states after the modes: slow wind, filter of the measured wind, rotor, wake."""
     rotor = inside.rotor is not None
     return (
@@ -297,7 +297,7 @@ class _Signal:
     start: float = 0.0
 
 
-def _signals(space: StateSpace, inside: Inside, has_range: bool) -> list[_Signal]:
+def _signals(space: StateSpace, inside: FmuTables, has_range: bool) -> list[_Signal]:
     """Signals inside the FMU, in columns of their own unless there is one."""
     out = []
     if inside.sea is not None:
@@ -335,13 +335,13 @@ def _with_signals(space: StateSpace, signals: Sequence[_Signal]) -> StateSpace:
     )
 
 
-def _inputs(space: StateSpace, outside: Sequence[str]) -> list[Variable]:
+def _inputs(space: StateSpace, outside: Sequence[str]) -> list[FmuVariable]:
     out = []
     for k, column in enumerate(outside):
         name, text = input_name(column)
         index = space.inputs.index(column)
         out.append(
-            Variable(
+            FmuVariable(
                 name=name,
                 kind="input",
                 index=k,
@@ -353,12 +353,12 @@ def _inputs(space: StateSpace, outside: Sequence[str]) -> list[Variable]:
     return out
 
 
-def _constants(space: StateSpace) -> list[Variable]:
+def _constants(space: StateSpace) -> list[FmuVariable]:
     if not space.time_shift:
         return []
     text = "delay of the response to Wave.Elevation; advance the elevation by this time"
     return [
-        Variable(
+        FmuVariable(
             name="Wave.TimeShift",
             kind="constant",
             index=0,
@@ -371,7 +371,7 @@ def _constants(space: StateSpace) -> list[Variable]:
 
 def _outputs(
     space: StateSpace, points: Sequence[ModalForm], outside: Sequence[str], hidden: Collection[str]
-) -> list[Variable]:
+) -> list[FmuVariable]:
     direct = np.any([point.d for point in points], axis=0)
     out, taken = [], {input_name(n)[0] for n in outside}
     for k, output in enumerate(space.outputs):
@@ -379,7 +379,7 @@ def _outputs(
         if output in hidden or name in taken:  # a taken name is the input itself
             continue
         out.append(
-            Variable(
+            FmuVariable(
                 name=name,
                 kind="output",
                 index=k,
@@ -394,7 +394,7 @@ def _outputs(
 
 def _states(
     space: StateSpace, points: Sequence[ModalForm], outside: Sequence[str], extra: Sequence[str]
-) -> list[Variable]:
+) -> list[FmuVariable]:
     """States and their derivatives: those in modal form, then others."""
     direct = np.vstack([point.b for point in points])
     count, units = len(direct), {"RotorSpeed": "rad/s", "Azimuth": "rad"}
@@ -403,11 +403,11 @@ def _states(
     unit = ["1"] * count + [units.get(n, "m/s") for n in extra]
     direct = np.vstack([direct, np.ones((len(extra), direct.shape[1]))])
     states = [
-        Variable(name=n, kind="state", index=k, unit=unit[k], description=f"state {k + 1}")
+        FmuVariable(name=n, kind="state", index=k, unit=unit[k], description=f"state {k + 1}")
         for k, n in enumerate(names)
     ]
     return states + [
-        Variable(
+        FmuVariable(
             name=f"der({n})",
             kind="derivative",
             index=k,
@@ -424,7 +424,7 @@ def _feeds(space: StateSpace, row: np.ndarray, outside: Sequence[str]) -> tuple[
     return tuple(input_name(n)[0] for n in outside if row[space.inputs.index(n)] != 0)
 
 
-def _parameters(space: StateSpace, inside: Inside, has_inputs: bool) -> list[Variable]:
+def _parameters(space: StateSpace, inside: FmuTables, has_inputs: bool) -> list[FmuVariable]:
     """Parameters: real ones, then integers."""
     out = []
     if inside.sea is not None:
@@ -445,9 +445,9 @@ def _parameters(space: StateSpace, inside: Inside, has_inputs: bool) -> list[Var
     return [replace(v, index=k) for group in kinds for k, v in enumerate(group)]
 
 
-def _real(name: str, unit: str, start: float, text: str, low: float, high: float) -> Variable:
+def _real(name: str, unit: str, start: float, text: str, low: float, high: float) -> FmuVariable:
     """Real parameter that may change during a simulation."""
-    return Variable(
+    return FmuVariable(
         name=name,
         kind="parameter",
         index=0,
@@ -460,13 +460,13 @@ def _real(name: str, unit: str, start: float, text: str, low: float, high: float
     )
 
 
-def _integer(name: str, start: int, high: int, text: str) -> Variable:
-    return Variable(
+def _integer(name: str, start: int, high: int, text: str) -> FmuVariable:
+    return FmuVariable(
         name=name, kind="integer", index=0, description=text, start=start, low=0, high=high
     )
 
 
-def _sea_parameters(table: SeaTable) -> list[Variable]:
+def _sea_parameters(table: SeaTable) -> list[FmuVariable]:
     """Parameters of every internal sea, in the order of sea.h, and the seed of all."""
     low, high = float(table.heading[0]), float(table.heading[-1])
     narrowest = NARROWEST if high - low > ROUND else 0.0  # waves from all sides need their forces
@@ -503,7 +503,7 @@ def _sea_parameters(table: SeaTable) -> list[Variable]:
     return [*out, _integer("Sea.Seed", 1, MAX_SEED, "seed of the phases of the internal seas")]
 
 
-def _wind_parameters(table: TurbulenceTable) -> list[Variable]:
+def _wind_parameters(table: TurbulenceTable) -> list[FmuVariable]:
     """Parameters of the internal wind."""
     offset, intensity, gradient = (
         "added to the wind speed",
@@ -518,10 +518,10 @@ def _wind_parameters(table: TurbulenceTable) -> list[Variable]:
     ]
 
 
-def _initial_parameters(space: StateSpace) -> list[Variable]:
+def _initial_parameters(space: StateSpace) -> list[FmuVariable]:
     """Deviations at the start."""
     return [
-        Variable(
+        FmuVariable(
             name=initial_name(state),
             kind="parameter",
             index=0,

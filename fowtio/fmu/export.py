@@ -11,7 +11,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import Alert, by_severity, concerning
-from fowtio.analysis.assembly import Assembly, as_assembly
+from fowtio.analysis.assembly import OperatingPoints, as_assembly
 from fowtio.analysis.build import build
 from fowtio.analysis.model import Model
 from fowtio.atomic import inside
@@ -66,7 +66,7 @@ class Exported:
 
 @entry_point
 def export_fmu(
-    model: Model | Assembly,
+    model: Model | OperatingPoints,
     path: str | Path,
     *,
     state: str | None = None,

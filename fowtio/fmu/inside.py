@@ -25,10 +25,10 @@ from fowtio.fmu.tables import (
     REPEAT_PERIOD,
     SEA_TOP,
     DragTable,
-    Inside,
+    FmuRotor,
+    FmuTables,
     NoiseTable,
     PeriodicTable,
-    RotorTable,
     SeaTable,
     TurbulenceTable,
     drift_table,
@@ -106,14 +106,14 @@ def inside_of(
     groups: Collection[str],
     reach: np.ndarray | None,
     controller: bool,
-) -> Inside:
+) -> FmuTables:
     """Return all tables; that of the tensions covers a reach (6,) unless this is None."""
     result, points = solved[own].result, [each.result.point for each in solved]
     sea, rotor, measured = "sea" in groups, _rotor(points, own, controller), None
     if "wind" in groups and result.point.rotor and (rotor is not None or len(points) > 1):
         winds = [(nominal_wind(result.model, p.wind_speed), p.rotor) for p in points if p.rotor]
         measured = np.stack([averaging_filter(wind, blades) for wind, blades in winds])
-    return Inside(
+    return FmuTables(
         sea=_sea(solved[own]) if sea else None,
         sea_noise=_sea_noise(result) if sea else None,
         drag=_drag(result) if sea else None,
@@ -126,7 +126,7 @@ def inside_of(
     )
 
 
-def load_columns(inside: Inside, equations: LinearEquations) -> dict[str, str]:
+def load_columns(inside: FmuTables, equations: LinearEquations) -> dict[str, str]:
     """Return names and units of the loads on the platform and of those that the tables write."""
     tables = (
         inside.sea,
@@ -376,7 +376,7 @@ def _periodic(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
     )
 
 
-def _rotor(points: Sequence[OperatingPoint], own: int, controller: bool) -> RotorTable | None:
+def _rotor(points: Sequence[OperatingPoint], own: int, controller: bool) -> FmuRotor | None:
     """Rotor of a turbine whose deck has a controller; None for another."""
     if (controlled := points[own].controlled) is None:
         return None

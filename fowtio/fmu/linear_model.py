@@ -10,7 +10,7 @@ import numpy as np
 
 from fowtio.alerts import require_plausible
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import Assembly, OperatingPoint, assemble_model
+from fowtio.analysis.assembly import OperatingPoint, OperatingPoints, assemble_model
 from fowtio.analysis.load_case import SAME_SPEED, LoadCase
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import assembly_alerts, require_stable
@@ -18,7 +18,7 @@ from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS
 from fowtio.fmu.inside import inside_of, load_columns, with_sea_headings
 from fowtio.fmu.omissions import has_waves, jonswap_sea
-from fowtio.fmu.tables import Inside
+from fowtio.fmu.tables import FmuTables
 from fowtio.linear.fit import SolvedCase, check_headings, fitting_settings, separation, solved_case
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
@@ -54,7 +54,7 @@ class Linearised:
         With the moorings as the load case has linearised them.
     spaces : (k,) tuple of StateSpace
         Those of the FMU, which leave the static tensions to their table, or have no moorings.
-    inside : Inside
+    inside : FmuTables
     reach : (6,) array
         Largest deviations of the platform for which the model is nearly linear.
     reduction_bound : float
@@ -68,7 +68,7 @@ class Linearised:
     reductions: tuple[Reduction, ...]
     linear: tuple[StateSpace, ...]
     spaces: tuple[StateSpace, ...]
-    inside: Inside
+    inside: FmuTables
     reach: np.ndarray
     reduction_bound: float
 
@@ -104,7 +104,7 @@ class Linearised:
 
 
 def linearise(
-    assembly: Assembly,
+    assembly: OperatingPoints,
     state: str | None = None,
     *,
     inputs: Sequence[str] | None = None,
@@ -200,7 +200,10 @@ def _groups(
 
 
 def _cases(
-    assembly: Assembly, own: LoadCase, groups: Collection[str], speeds: Sequence[float] | None
+    assembly: OperatingPoints,
+    own: LoadCase,
+    groups: Collection[str],
+    speeds: Sequence[float] | None,
 ) -> list[LoadCase]:
     """Return the load case at each wind speed, with the study's turbulence at that speed."""
     varies = _operates(own) and ("wind" in groups or "turbulence" in groups)
@@ -223,7 +226,9 @@ def _cases(
     return sorted(cases, key=lambda case: case.wind_speed)
 
 
-def _solved(assembly: Assembly, cases: Sequence[LoadCase], dynamic_lines: bool) -> list[SolvedCase]:
+def _solved(
+    assembly: OperatingPoints, cases: Sequence[LoadCase], dynamic_lines: bool
+) -> list[SolvedCase]:
     """Analyse the load cases, with the lines as they are or else as quasi-static."""
     model, settings = assembly.model, fitting_settings(assembly.settings)
     if not dynamic_lines and model.mooring is not None and model.mooring.dynamics is not None:
@@ -326,7 +331,7 @@ def _reduced(space: StateSpace, order: int | None) -> tuple[StateSpace, float]:
 
 
 def _with_moorings(
-    space: StateSpace, result: LoadCaseResult, reference: OperatingPoint, inside: Inside, k: int
+    space: StateSpace, result: LoadCaseResult, reference: OperatingPoint, inside: FmuTables, k: int
 ) -> StateSpace:
     """Leave the nonlinear tensions of point k to their tables, or else remove the moorings."""
     point, averaged = result.point, result.response.restoring

@@ -117,7 +117,7 @@ class PeriodicTable:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class RotorTable:
+class FmuRotor:
     """Rotor and drivetrain.
 
     Attributes
@@ -181,7 +181,7 @@ class DragTable:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Inside:
+class FmuTables:
     """What an FMU has inside beside the motions; each part may be missing.
 
     Attributes
@@ -202,7 +202,7 @@ class Inside:
     sea_noise: NoiseTable | None = None
     periodic: PeriodicTable | None = None
     drag: DragTable | None = None
-    rotor: RotorTable | None = None
+    rotor: FmuRotor | None = None
     tension: TensionTable | None = None
     line_drag: tuple[LineDrag, ...] | None = None
     wind_filter: np.ndarray | None = None
@@ -227,7 +227,7 @@ def rotor_table(
     *,
     controller: bool,
     step: float,
-) -> RotorTable:
+) -> FmuRotor:
     """Rotor and drivetrain of a controlled turbine.
 
     Parameters
@@ -252,7 +252,7 @@ def rotor_table(
         (wind.wind_factor, wind.thrust_factor, wind.speed - wind.wind_factor * speed)
         for wind, speed in zip(winds, speeds, strict=True)
     ]
-    return RotorTable(
+    return FmuRotor(
         tip_speed_ratio=ratio,
         pitch=pitch,
         thrust=performance.thrust_spline(ratio, pitch),

@@ -17,7 +17,7 @@ from fowtio.formats.netcdf import write_dataset
 COMPLEX = "Re{X e^(+i omega t)}"
 
 
-class Variable(NamedTuple):
+class StoredVariable(NamedTuple):
     """A variable of a netCDF file.
 
     Attributes
@@ -35,13 +35,13 @@ class Variable(NamedTuple):
 
 
 def write_netcdf(
-    path: str | Path, variables: Mapping[str, Variable], attributes: Mapping[str, Any]
+    path: str | Path, variables: Mapping[str, StoredVariable], attributes: Mapping[str, Any]
 ) -> None:
     """Write a netCDF-4 file.
 
     Parameters
     ----------
-    variables : mapping of str to Variable
+    variables : mapping of str to StoredVariable
         A variable with the name of its only dimension is the coordinate of that dimension.
     attributes : mapping
         Global attributes; `coordinates` names further coordinates.
@@ -49,7 +49,9 @@ def write_netcdf(
     write_dataset(path, without_complex(to_dataset(variables, attributes)))
 
 
-def to_dataset(variables: Mapping[str, Variable], attributes: Mapping[str, Any]) -> xr.Dataset:
+def to_dataset(
+    variables: Mapping[str, StoredVariable], attributes: Mapping[str, Any]
+) -> xr.Dataset:
     """Return labelled arrays as a dataset: what `fowtio.read` returns of the file with them.
 
     Parameters
@@ -70,7 +72,7 @@ def to_dataset(variables: Mapping[str, Variable], attributes: Mapping[str, Any])
     return xr.Dataset(content, attrs=others).set_coords(attributes["coordinates"].split())
 
 
-def _texts(item: Variable, is_complex: bool) -> dict[str, str]:
+def _texts(item: StoredVariable, is_complex: bool) -> dict[str, str]:
     """Return the attributes of a variable."""
     convention = COMPLEX if is_complex else ""
     texts = {"long_name": item.long_name, "units": item.units, "convention": convention}

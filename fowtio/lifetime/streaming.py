@@ -16,7 +16,7 @@ import numpy as np
 
 from fowtio.alerts import Alert, has_errors, require_plausible
 from fowtio.analysis.analyse import iter_results
-from fowtio.analysis.assembly import Assembly, assemble_model
+from fowtio.analysis.assembly import OperatingPoints, assemble_model
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings
@@ -180,7 +180,7 @@ def _solve_point(
     return rows
 
 
-def _rows(assembly: Assembly, kept: _Kept) -> Iterator[tuple[LoadCase, Row]]:
+def _rows(assembly: OperatingPoints, kept: _Kept) -> Iterator[tuple[LoadCase, Row]]:
     for item in iter_results(assembly):
         moored = kept.ropes is not None and assembly.model.mooring is not None
         moorings = mooring_loads(item, kept.ropes or ()) if moored else None

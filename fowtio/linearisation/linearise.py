@@ -31,7 +31,7 @@ from fowtio.study.case import STUDY_FILE, Study, load
 from fowtio.study.load_cases import load_case_row
 from fowtio.study.writing import form_text
 from fowtio.validation.openfast import runs
-from fowtio.validation.openfast.changes import Change
+from fowtio.validation.openfast.changes import DeckChange
 from fowtio.validation.openfast.forms import FORMS
 from fowtio.validation.openfast.input_files import MAIN, MOTIONS, Run, write_input
 from fowtio.validation.openfast.missing import require_coefficients
@@ -70,7 +70,7 @@ class Linearisations:
 
     points: tuple[LinearisedPoint, ...]
     study: Path | None
-    changes: dict[str, Sequence[Change]]
+    changes: dict[str, Sequence[DeckChange]]
     alerts: tuple[Alert, ...]
 
     @property

@@ -26,9 +26,9 @@ from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.describe import brief_repr
 from model.design.cost import CostItem, floater_cost, total_cost
 from model.design.energy import PowerCurve, levelised_cost, yearly_energy
-from model.design.floater import Floater
+from model.design.floater import MooredHull
 from model.design.quantities import quantity_value
-from model.design.station_keeping import Section
+from model.design.station_keeping import LineSection
 from model.dynamics.settings import Settings
 from model.frequencies import resonance_peak
 from model.hydro.coefficients import HydroCoefficients
@@ -45,15 +45,15 @@ class Foundation:
     Attributes
     ----------
     line_kind : {"chain", "wire", "tendon", "taut", "semi_taut"}
-    sections : tuple of Section
+    sections : tuple of LineSection
         Of one leg, from the anchor to the fairlead.
     plan : callable
         Computes the hydrodynamic coefficients, which a design that fails at rest does not need.
     """
 
-    floater: Floater
+    floater: MooredHull
     line_kind: str
-    sections: tuple[Section, ...]
+    sections: tuple[LineSection, ...]
     plan: Callable[[], DeckPlan]
 
 
@@ -84,12 +84,12 @@ class Design:
     __repr__ = brief_repr
 
     @property
-    def floater(self) -> Floater:
+    def floater(self) -> MooredHull:
         """Hull, ballast and moorings."""
         return self.foundation.floater
 
     @property
-    def sections(self) -> tuple[Section, ...]:
+    def sections(self) -> tuple[LineSection, ...]:
         """The section that each mooring line is."""
         return self.foundation.sections * len(self.floater.hull.fairleads)
 

@@ -47,7 +47,7 @@ def evaluate(
 
 
 @dataclass(eq=False)
-class _Outcome:
+class _DesignOutcome:
     """One row of an `Evaluation`."""
 
     values: dict[str, float] = field(default_factory=dict)
@@ -75,8 +75,8 @@ class _Outcome:
 
 def _evaluate_chunk(
     model: DesignModel, names: Sequence[str], constraints: Sequence[Constraint], chunk: np.ndarray
-) -> list[_Outcome]:
-    outcomes, feasible = [_Outcome() for _ in chunk], dict[_Outcome, Design]()
+) -> list[_DesignOutcome]:
+    outcomes, feasible = [_DesignOutcome() for _ in chunk], dict[_DesignOutcome, Design]()
     for outcome, dimensions in zip(outcomes, chunk, strict=True):
         with outcome.recording_errors():
             feasible[outcome] = model.design(dimensions)

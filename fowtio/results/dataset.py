@@ -11,10 +11,10 @@ import numpy as np
 
 from fowtio import __version__
 from fowtio.alerts import Alert
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.formats.results import Variable
+from fowtio.formats.results import StoredVariable
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.serialise import plain
 from fowtio.results.inputs import origin, repeat_command
@@ -45,7 +45,7 @@ _SPECTRUM = f"({_CHANNEL})2/(rad/s)"
 
 
 def attributes(
-    assembly: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
+    assembly: OperatingPoints, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> dict[str, Any]:
     """Return the global attributes of the results of a study.
 
@@ -77,7 +77,9 @@ def case_attributes(loads: Sequence[LoadCaseResult]) -> dict[str, Any]:
     }
 
 
-def variables(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
+def variables(
+    assembly: OperatingPoints, loads: Sequence[LoadCaseResult]
+) -> dict[str, StoredVariable]:
     """Return the results of a study as labelled arrays.
 
     Returns
@@ -91,7 +93,7 @@ def variables(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, 
     own = [points.index(item.point.operation) for item in loads]
     return {
         **case_variables(loads, assembly.points),
-        "state_operating_point": Variable("state", own, "index along operating_point"),
+        "state_operating_point": StoredVariable("state", own, "index along operating_point"),
         **_points(assembly),
         **_contributions(assembly),
         **_hydro(assembly),
@@ -102,7 +104,7 @@ def variables(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, 
 
 def case_variables(
     loads: Sequence[LoadCaseResult], points: Sequence[OperatingPoint] = ()
-) -> dict[str, Variable]:
+) -> dict[str, StoredVariable]:
     """Return transfer functions, spectra and statistics of load cases as labelled arrays.
 
     Where the frequency grids differ, the coordinates `frequency` and `omega` have a row for each
@@ -125,35 +127,37 @@ def case_variables(
 
 def _coordinates(
     loads: Sequence[LoadCaseResult], dofs: Sequence[str], channels: Statistics
-) -> dict[str, Variable]:
+) -> dict[str, StoredVariable]:
     grids = _padded([item.omega for item in loads])
     dims, omega = (
         ("frequency", grids[0]) if np.all(grids == grids[0]) else ("state frequency", grids)
     )
     return {
-        "state": Variable("state", [item.case.name for item in loads]),
-        "frequency": Variable(dims, omega / (2 * np.pi), "frequency", "Hz"),
-        "omega": Variable(dims, omega, "angular frequency", "rad/s"),
-        "dof": Variable("dof", dofs),
-        "dof_column": Variable("dof_column", dofs),
-        "dof_unit": Variable("dof", [dof_unit(d) for d in dofs]),
-        "gradient": Variable("gradient", ["vertical", "lateral"]),
-        "motion": Variable("motion", PLATFORM_DOFS),
-        "motion_column": Variable("motion_column", PLATFORM_DOFS),
-        "channel": Variable("channel", channels.names),
-        "channel_unit": Variable("channel", channels.units),
-        "channel_people_unit": Variable("channel", [display_unit(u)[0] for u in channels.units]),
-        "channel_label": Variable("channel", [channel_label(n) for n in channels.names]),
+        "state": StoredVariable("state", [item.case.name for item in loads]),
+        "frequency": StoredVariable(dims, omega / (2 * np.pi), "frequency", "Hz"),
+        "omega": StoredVariable(dims, omega, "angular frequency", "rad/s"),
+        "dof": StoredVariable("dof", dofs),
+        "dof_column": StoredVariable("dof_column", dofs),
+        "dof_unit": StoredVariable("dof", [dof_unit(d) for d in dofs]),
+        "gradient": StoredVariable("gradient", ["vertical", "lateral"]),
+        "motion": StoredVariable("motion", PLATFORM_DOFS),
+        "motion_column": StoredVariable("motion_column", PLATFORM_DOFS),
+        "channel": StoredVariable("channel", channels.names),
+        "channel_unit": StoredVariable("channel", channels.units),
+        "channel_people_unit": StoredVariable(
+            "channel", [display_unit(u)[0] for u in channels.units]
+        ),
+        "channel_label": StoredVariable("channel", [channel_label(n) for n in channels.names]),
     }
 
 
-def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
+def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, StoredVariable]:
     cases, responses = [item.case for item in loads], [item.response for item in loads]
     drives = [r.excitation for r in responses]
 
-    def sea(name: str, text: str, unit: str = "") -> Variable:
+    def sea(name: str, text: str, unit: str = "") -> StoredVariable:
         values = [getattr(s.sea, name) for s in cases]
-        return Variable("state", [np.nan if v is None else v for v in values], text, unit)
+        return StoredVariable("state", [np.nan if v is None else v for v in values], text, unit)
 
     turbulence = [str(s.turbulence or "none") for s in cases]
     headings = _padded([d.heading for d in drives])
@@ -163,33 +167,41 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     gradients = _padded([d.turbulence_spectra[1 : WIND_INPUTS - 1] for d in drives])
     drag = [r.drag_damping for r in responses]
     return {
-        "state_wind_speed": Variable("state", [s.wind_speed for s in cases], "mean wind", "m/s"),
-        "state_turbulence": Variable("state", turbulence, "turbulence class or intensity"),
+        "state_wind_speed": StoredVariable(
+            "state", [s.wind_speed for s in cases], "mean wind", "m/s"
+        ),
+        "state_turbulence": StoredVariable("state", turbulence, "turbulence class or intensity"),
         "sea_kind": sea("kind", "wave spectrum"),
         "significant_height": sea("significant_height", "significant wave height", "m"),
         "wave_peak_period": sea("peak_period", "peak period of the waves", "s"),
         "sea_heading": sea("heading", "mean direction of wave propagation", "rad"),
-        "wave_heading": Variable("state heading", headings, "direction of propagation", "rad"),
-        "wave_spectrum": Variable(
+        "wave_heading": StoredVariable(
+            "state heading", headings, "direction of propagation", "rad"
+        ),
+        "wave_spectrum": StoredVariable(
             "state heading frequency", waves, "wave spectrum of each heading", "m2/(rad/s)"
         ),
-        "wind_spectrum": Variable(
+        "wind_spectrum": StoredVariable(
             "state frequency", wind, "spectrum of the rotor-effective wind speed", "(m/s)2/(rad/s)"
         ),
-        "lateral_spectrum": Variable(
+        "lateral_spectrum": StoredVariable(
             "state frequency",
             lateral,
             "spectrum of the lateral wind speed over the rotor, without its coherent part",
             "(m/s)2/(rad/s)",
         ),
-        "gradient_spectrum": Variable(
+        "gradient_spectrum": StoredVariable(
             "state gradient frequency",
             gradients,
             "spectra of the gradients of the wind, without their coherent parts",
             "(1/s)2/(rad/s)",
         ),
-        "drag_damping": Variable("state motion motion_column", drag, "linearised drag", _MATRIX),
-        "drag_iterations": Variable("state", [r.iterations for r in responses], "drag iterations"),
+        "drag_damping": StoredVariable(
+            "state motion motion_column", drag, "linearised drag", _MATRIX
+        ),
+        "drag_iterations": StoredVariable(
+            "state", [r.iterations for r in responses], "drag iterations"
+        ),
     }
 
 
@@ -197,10 +209,10 @@ def _transfers(
     kind: str,
     names: Sequence[str],
     responses: Sequence[tuple[Response | ChannelResponse, Sequence[str]]],
-) -> dict[str, Variable]:
+) -> dict[str, StoredVariable]:
     """Return the transfer functions of degrees of freedom or channels, given with their names."""
     return {
-        f"{kind}_{key}": Variable(
+        f"{kind}_{key}": StoredVariable(
             f"state {dimension} frequency {kind}",
             _padded([_aligned(getattr(response, key), own, names) for response, own in responses]),
             f"transfer function of each {kind} to {cause}",
@@ -215,7 +227,7 @@ def _transfers(
     }
 
 
-def _spectra(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, Variable]:
+def _spectra(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, StoredVariable]:
     spectra = [
         _aligned(np.stack([i.spectra, *i.spectra_by_cause]), i.channels.names, names) for i in loads
     ]
@@ -223,17 +235,19 @@ def _spectra(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str,
     peaks = [_aligned(item.peak_period, item.channels.names, names) for item in loads]
     dims, part = "state frequency channel", "part of the response spectrum that {} cause"
     return {
-        "spectrum": Variable(dims, total, "response spectrum", _SPECTRUM),
-        "spectrum_waves": Variable(dims, waves, part.format("waves"), _SPECTRUM),
-        "spectrum_wind": Variable(dims, wind, part.format("wind and rotation"), _SPECTRUM),
-        "peak_period": Variable("state channel", peaks, "period of the spectral peak", "s"),
+        "spectrum": StoredVariable(dims, total, "response spectrum", _SPECTRUM),
+        "spectrum_waves": StoredVariable(dims, waves, part.format("waves"), _SPECTRUM),
+        "spectrum_wind": StoredVariable(dims, wind, part.format("wind and rotation"), _SPECTRUM),
+        "peak_period": StoredVariable("state channel", peaks, "period of the spectral peak", "s"),
     }
 
 
-def _statistics(found: Statistics) -> dict[str, Variable]:
+def _statistics(found: Statistics) -> dict[str, StoredVariable]:
     deviation = "expected maximum deviation {} the mean in statistics_duration"
     out = {
-        name: Variable("state channel", np.full(found.mean.shape, getattr(found, name)), text, unit)
+        name: StoredVariable(
+            "state channel", np.full(found.mean.shape, getattr(found, name)), text, unit
+        )
         for name, text, unit in (
             ("mean", "mean", _CHANNEL),
             ("std", "standard deviation", _CHANNEL),
@@ -250,11 +264,11 @@ def _statistics(found: Statistics) -> dict[str, Variable]:
     }
     for k, name in enumerate(ESTIMATES):
         text, errors = f"standard error of the {out[name].long_name}", found.standard_error[..., k]
-        out[f"{name}_standard_error"] = Variable("state channel", errors, text, _CHANNEL)
+        out[f"{name}_standard_error"] = StoredVariable("state channel", errors, text, _CHANNEL)
     return out
 
 
-def _points(assembly: Assembly) -> dict[str, Variable]:
+def _points(assembly: OperatingPoints) -> dict[str, StoredVariable]:
     points, names, dofs = assembly.points, _modes(assembly), _dofs(assembly.points)
     square, by_mode = "operating_point dof dof_column", "operating_point mode"
     shape = np.full((len(points), len(dofs), len(names)), np.nan, dtype=complex)
@@ -269,7 +283,7 @@ def _points(assembly: Assembly) -> dict[str, Variable]:
     undamped = "undamped natural frequency"
     at_infinity = f"{undamped} with the added mass at infinite frequency"
     matrices = {
-        name: Variable(
+        name: StoredVariable(
             square,
             [_on_dofs(getattr(p.matrices, name), p.matrices.dofs, dofs) for p in points],
             SystemMatrices.contents[name],
@@ -279,29 +293,31 @@ def _points(assembly: Assembly) -> dict[str, Variable]:
     }
     speeds = [p.wind_speed for p in points]
     return {
-        "operating_point": Variable("operating_point", speeds, "mean wind", "m/s"),
-        "mode": Variable("mode", names),
-        "mean_offset": Variable("operating_point dof", offset, "equilibrium without waves", _DOF),
-        "rotor_speed": Variable(
+        "operating_point": StoredVariable("operating_point", speeds, "mean wind", "m/s"),
+        "mode": StoredVariable("mode", names),
+        "mean_offset": StoredVariable(
+            "operating_point dof", offset, "equilibrium without waves", _DOF
+        ),
+        "rotor_speed": StoredVariable(
             "operating_point", speed, "rotor speed of the linearisation", "rad/s"
         ),
         **matrices,
-        "natural_frequency": Variable(by_mode, frequency, undamped, "rad/s"),
-        "natural_frequency_infinite": Variable(by_mode, infinite, at_infinity, "rad/s"),
-        "damping_ratio": Variable(by_mode, damping, "damping ratio without drag", "1"),
-        "mode_shape": Variable("operating_point dof mode", shape, "natural mode", _DOF),
+        "natural_frequency": StoredVariable(by_mode, frequency, undamped, "rad/s"),
+        "natural_frequency_infinite": StoredVariable(by_mode, infinite, at_infinity, "rad/s"),
+        "damping_ratio": StoredVariable(by_mode, damping, "damping ratio without drag", "1"),
+        "mode_shape": StoredVariable("operating_point dof mode", shape, "natural mode", _DOF),
     }
 
 
-def _contributions(assembly: Assembly) -> dict[str, Variable]:
+def _contributions(assembly: OperatingPoints) -> dict[str, StoredVariable]:
     """Return the parts of the equation of motion, zero where an operating point lacks one."""
     parts = [{p.name: p for p in point.matrices.parts} for point in assembly.points]
     names = list(dict.fromkeys(n for of_point in parts for n in of_point))
     sources = [[p[n].source if n in p else "" for n in names] for p in parts]
     line, dofs = "operating_point contribution dof", _dofs(assembly.points)
     out = {
-        "contribution": Variable("contribution", names),
-        "contribution_source": Variable("operating_point contribution", sources),
+        "contribution": StoredVariable("contribution", names),
+        "contribution_source": StoredVariable("operating_point contribution", sources),
     }
     for key, dims, text, unit in (
         ("mass", f"{line} dof_column", "mass of each part", _MATRIX),
@@ -313,37 +329,41 @@ def _contributions(assembly: Assembly) -> dict[str, Variable]:
         wide = [{n: _on_dofs(getattr(c, key), c.dofs, dofs) for n, c in p.items()} for p in parts]
         nothing = np.zeros_like(wide[0][names[0]])
         values = [[p.get(n, nothing) for n in names] for p in wide]
-        out[f"contribution_{key}"] = Variable(dims, values, text, unit)
+        out[f"contribution_{key}"] = StoredVariable(dims, values, text, unit)
     return out
 
 
-def _hydro(assembly: Assembly) -> dict[str, Variable]:
+def _hydro(assembly: OperatingPoints) -> dict[str, StoredVariable]:
     hydro = tabulated(assembly.model.hydro)
     frequency, heading, square = "hydro_frequency", "hydro_heading", "motion motion_column"
     omega_text = "angular frequency of the hydrodynamic coefficients"
     infinite = infinite_added_mass(hydro)
     damping = hydro.radiation_damping
     out = {
-        frequency: Variable(frequency, hydro.omega, omega_text, "rad/s"),
-        "added_mass": Variable(f"{frequency} {square}", hydro.added_mass, "added mass", _MATRIX),
-        "radiation_damping": Variable(
+        frequency: StoredVariable(frequency, hydro.omega, omega_text, "rad/s"),
+        "added_mass": StoredVariable(
+            f"{frequency} {square}", hydro.added_mass, "added mass", _MATRIX
+        ),
+        "radiation_damping": StoredVariable(
             f"{frequency} {square}", damping, "radiation damping", _MATRIX
         ),
-        "added_mass_infinite": Variable(
+        "added_mass_infinite": StoredVariable(
             square, infinite, "added mass at infinite frequency", _MATRIX
         ),
     }
     if hydro.hydrostatic_stiffness is not None:
         text = "stiffness of buoyancy, without weight"
-        out["hydrostatic_stiffness"] = Variable(square, hydro.hydrostatic_stiffness, text, _MATRIX)
+        out["hydrostatic_stiffness"] = StoredVariable(
+            square, hydro.hydrostatic_stiffness, text, _MATRIX
+        )
     if hydro.excitation is not None:
         text, dims = "wave heading of the excitation", f"{heading} {frequency} motion"
-        out[heading] = Variable(heading, hydro.heading, text, "rad")
-        out["excitation"] = Variable(dims, hydro.excitation, "wave excitation", "N/m, N m/m")
+        out[heading] = StoredVariable(heading, hydro.heading, text, "rad")
+        out["excitation"] = StoredVariable(dims, hydro.excitation, "wave excitation", "N/m, N m/m")
     return out
 
 
-def _moorings(assembly: Assembly) -> dict[str, Variable]:
+def _moorings(assembly: OperatingPoints) -> dict[str, StoredVariable]:
     system, states = assembly.model.mooring, assembly.mooring_states
     if system is None:
         return {}
@@ -352,21 +372,21 @@ def _moorings(assembly: Assembly) -> dict[str, Variable]:
     shapes, tensions = ([profile[k] for profile in profiles] for k in (0, 1))
     offset, force, moved = force_offset_curve(system, 0.0, [s.offset for s in states])
     out = {
-        "line": Variable("line", [str(n) for n in system.line_names], "mooring line"),
-        "line_position": Variable(
+        "line": StoredVariable("line", [str(n) for n in system.line_names], "mooring line"),
+        "line_position": StoredVariable(
             f"{line} line_node axis", shapes, "shape of the lines, x, y, z", "m"
         ),
-        "line_tension": Variable(
+        "line_tension": StoredVariable(
             f"{line} line_node",
             tensions,
             "static tension along the lines, from their first ends",
             "N",
         ),
-        "mooring_offset": Variable("mooring_offset", offset, "platform moved along x", "m"),
-        "mooring_offset_force": Variable(
+        "mooring_offset": StoredVariable("mooring_offset", offset, "platform moved along x", "m"),
+        "mooring_offset_force": StoredVariable(
             "mooring_offset", force, "restoring force of the moorings", "N"
         ),
-        "mooring_offset_tension": Variable(
+        "mooring_offset_tension": StoredVariable(
             "mooring_offset line",
             moved.fairlead_tension,
             "fairlead tension of the platform moved along x",
@@ -387,11 +407,13 @@ def _moorings(assembly: Assembly) -> dict[str, Variable]:
         ("force", "mooring_", f"{point} motion", "force of the moorings", "N, N m"),
         ("stiffness", "mooring_", f"{point} motion motion_column", "mooring stiffness", _MATRIX),
     ):
-        out[name + key] = Variable(dims, [getattr(s, key) for s in states], text, unit)
+        out[name + key] = StoredVariable(dims, [getattr(s, key) for s in states], text, unit)
     return out
 
 
-def _line_tensions(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
+def _line_tensions(
+    assembly: OperatingPoints, loads: Sequence[LoadCaseResult]
+) -> dict[str, StoredVariable]:
     """Return the deviation of the tension along dynamic lines."""
     if assembly.model.mooring is None or any(item.response.lines is None for item in loads):
         return {}
@@ -402,7 +424,7 @@ def _line_tensions(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[
         _, spectra = tension_along(item.point.system.mooring, item.mooring, item.response)
         deviation.append(np.sqrt(spectra @ integration_weights(item.omega)))
     text = "standard deviation of the tension along dynamic lines, from their first ends"
-    return {"line_tension_std": Variable("state line line_element", deviation, text, "N")}
+    return {"line_tension_std": StoredVariable("state line line_element", deviation, text, "N")}
 
 
 def _padded(arrays: Sequence[np.ndarray]) -> np.ndarray:
@@ -433,5 +455,5 @@ def _dofs(points: Sequence[OperatingPoint]) -> list[str]:
     return list(dict.fromkeys(dof for point in points for dof in point.matrices.dofs))
 
 
-def _modes(assembly: Assembly) -> list[str]:
+def _modes(assembly: OperatingPoints) -> list[str]:
     return list(dict.fromkeys(n for p in assembly.points for n in p.modes.names))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.formats.series.record import series_files
@@ -30,7 +30,7 @@ def input_files(model: Model) -> list[Path]:
     return list({Path(os.path.abspath(f)): None for f in files if Path(f).is_file()})
 
 
-def repeat_command(assembly: Assembly, command: str = "run", folder: str = "results") -> str:
+def repeat_command(assembly: OperatingPoints, command: str = "run", folder: str = "results") -> str:
     """Return the command line that repeats an analysis in the folder of its study.
 
     It is empty if the model, the settings or the load cases were given in Python.

@@ -12,7 +12,7 @@ import xarray as xr
 
 from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import Assembly, as_assembly, assemble_model, cases_at_speeds
+from fowtio.analysis.assembly import OperatingPoints, as_assembly, assemble_model, cases_at_speeds
 from fowtio.analysis.build import build as read_model
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
@@ -83,7 +83,7 @@ class StudyResults(Results, Labelled):
     @classmethod
     def of(
         cls,
-        assembly: Assembly,
+        assembly: OperatingPoints,
         loads: Iterable[LoadCaseResult],
         alerts: Sequence[Alert] | None = None,
     ) -> StudyResults:
@@ -204,7 +204,7 @@ def collect_results(model: Model, loads: Iterable[LoadCaseResult]) -> StudyResul
     if any(item.model is not model or item.settings != loads[0].settings for item in loads):
         raise ValueError("the results must all come from the given model and the same settings")
     points = tuple(item.point for item in loads)
-    known = Assembly(model=model, settings=loads[0].settings, cases=(), points=points)
+    known = OperatingPoints(model=model, settings=loads[0].settings, cases=(), points=points)
     return StudyResults.of(known.with_cases([item.case for item in loads]), loads)
 
 
@@ -242,7 +242,7 @@ class StudyModel(Model):
     """A `Model` with read-only views of its study. They are no part of its value."""
 
     @cached_property
-    def _assembly(self) -> Assembly:
+    def _assembly(self) -> OperatingPoints:
         return as_assembly(self)
 
     case = property(lambda self: self.source.study)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly, OperatingPoint
+from fowtio.analysis.assembly import OperatingPoint, OperatingPoints
 from fowtio.analysis.load_case import LoadCase, point_label
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.results import LoadCaseResult
@@ -125,7 +125,7 @@ def _turbulence(case: LoadCase) -> str:
     return f"{100 * case.turbulence:g} %"
 
 
-def conditions(assembly: Assembly) -> Table:
+def conditions(assembly: OperatingPoints) -> Table:
     """Return the load cases of a study."""
     rows = []
     for case in assembly.cases:
@@ -228,7 +228,7 @@ def _of_rotor(mode: str) -> bool:
     return mode in ROTOR_DOFS or mode.startswith(BLADE_MODES)
 
 
-def natural_periods(assembly: Assembly, *, brief: bool = False) -> Table:
+def natural_periods(assembly: OperatingPoints, *, brief: bool = False) -> Table:
     """Return the natural modes of every operating point; `brief` omits those of the rotor."""
     closed = any(ROTOR_SIGNALS[0] in point.system.dofs for point in assembly.points)
     omitted = brief and any(_of_rotor(name) for p in assembly.points for name in p.modes.names)
@@ -266,7 +266,7 @@ def natural_periods(assembly: Assembly, *, brief: bool = False) -> Table:
     )
 
 
-def published_periods(assembly: Assembly) -> Table | None:
+def published_periods(assembly: OperatingPoints) -> Table | None:
     """Return the natural periods and the published ones; None without any."""
     point, source = assembly.points[0], assembly.model.source
     periods = {
@@ -320,7 +320,7 @@ def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     )
 
 
-def mean_offsets(assembly: Assembly, *, rotor: bool = False) -> Table:
+def mean_offsets(assembly: OperatingPoints, *, rotor: bool = False) -> Table:
     """Return the equilibrium of every operating point, optionally with the `ROTOR_DOFS`."""
     offsets = [p.mean_offset for p in assembly.points]
     units = {
@@ -407,7 +407,7 @@ def settings_table(settings: Settings) -> Table:
     )
 
 
-def mooring_tensions(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> Table | None:
+def mooring_tensions(assembly: OperatingPoints, loads: Sequence[LoadCaseResult]) -> Table | None:
     """Return the statistics of the mooring tensions; None without moorings."""
     system = assembly.model.mooring
     if system is None:
@@ -500,7 +500,7 @@ def _std_by_cause(item: LoadCaseResult) -> list[np.ndarray]:
     return list(item.statistics.std * np.sqrt(variances / np.where(total > 0, total, np.inf)))
 
 
-def contributions(assembly: Assembly, point: OperatingPoint) -> Table:
+def contributions(assembly: OperatingPoints, point: OperatingPoint) -> Table:
     """Return mass, stiffness and force of all parts of the equation of motion."""
     parts = all_parts(point.system, point.mean)
     rows = [_contribution(p, p.force - p.stiffness @ (point.mean.offset - p.point)) for p in parts]
@@ -515,7 +515,7 @@ def contributions(assembly: Assembly, point: OperatingPoint) -> Table:
     )
 
 
-def subtracted_parts(assembly: Assembly, point: OperatingPoint) -> Table | None:
+def subtracted_parts(assembly: OperatingPoints, point: OperatingPoint) -> Table | None:
     """Return the parts subtracted from the linearisation; None without any."""
     if not point.subtracted_parts:
         return None
@@ -533,7 +533,7 @@ def subtracted_parts(assembly: Assembly, point: OperatingPoint) -> Table | None:
     )
 
 
-def assumptions(assembly: Assembly) -> list[str]:
+def assumptions(assembly: OperatingPoints) -> list[str]:
     """Return the assumptions of a model and of its options."""
     return [*method_assumptions(assembly.model.options, assembly.cases), *_moorings(assembly)]
 
@@ -551,7 +551,7 @@ def method_assumptions(options: ModelOptions, cases: Sequence[LoadCase]) -> list
     ]
 
 
-def _moorings(assembly: Assembly) -> list[str]:
+def _moorings(assembly: OperatingPoints) -> list[str]:
     mooring = assembly.model.mooring
     if mooring is None:
         return []

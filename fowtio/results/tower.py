@@ -86,7 +86,7 @@ _UNITS = {
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class TowerModes:
+class FittedModes:
     """Bending modes of a tower on one base.
 
     Attributes
@@ -116,7 +116,7 @@ class TowerReport:
         This file and those that it names.
     head : RigidBody
         Rotor-nacelle assembly about the tower top.
-    floating : TowerModes or None
+    floating : FittedModes or None
         On the platform of a floating deck.
     deck_frequency : (4) array
         Natural frequencies of the polynomials of the deck on a clamped base [rad/s].
@@ -128,8 +128,8 @@ class TowerReport:
     files: tuple[Path, ...]
     structure: TurbineStructure
     head: RigidBody
-    clamped: TowerModes
-    floating: TowerModes | None
+    clamped: FittedModes
+    floating: FittedModes | None
     deck_frequency: np.ndarray
     deck_first_alone: np.ndarray
     notes: tuple[str, ...]
@@ -203,16 +203,16 @@ def _read(path: Path) -> tuple[Deck | None, TurbineStructure, list[str]]:
     return None, structure, [] if source.has("Gravity") else [assumed]
 
 
-def _modes(structure: TurbineStructure, shapes: TowerShapes) -> TowerModes:
+def _modes(structure: TurbineStructure, shapes: TowerShapes) -> FittedModes:
     fit = fit_polynomials(shapes)
     fitted = replace(structure, tower=with_modes(structure.tower, fit))
     pairs = [clamped_frequencies(fitted, TOWER_MODES[k : k + 2]) for k in (0, 2)]
-    return TowerModes(shapes=shapes, fit=fit, fitted_frequency=np.concatenate(pairs))
+    return FittedModes(shapes=shapes, fit=fit, fitted_frequency=np.concatenate(pairs))
 
 
 def _floating(
     structure: TurbineStructure, head: RigidBody, deck: Deck | None
-) -> tuple[TowerModes | None, list[str]]:
+) -> tuple[FittedModes | None, list[str]]:
     """Return the modes on the platform of the deck, and notes."""
     if deck is None or deck.hydrodyn is None or not deck.hydrodyn.floats:
         return None, []
@@ -357,7 +357,7 @@ def _data(report: TowerReport) -> dict[str, Any]:
     }
 
 
-def _modes_data(modes: TowerModes) -> dict[str, Any]:
+def _modes_data(modes: FittedModes) -> dict[str, Any]:
     shapes, hertz = modes.shapes, modes.shapes.frequency / (2 * np.pi)
     by_mode = ("modal_mass", "modal_stiffness", "gravity_stiffness")
     columns_of = ("mass_coupling", "gravity_coupling", "shape", "slope")

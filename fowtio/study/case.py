@@ -21,8 +21,17 @@ from fowtio.formats.hydro.wamit import FREQUENCIES
 from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.text import find_paths
 from fowtio.formats.turbine_table import read_turbine_table
-from fowtio.study.farm import FARM, Layout, deck_layout, read_layout
-from fowtio.study.form import Contents, Form, Table, Value, defaults_of, entries, entry, read_form
+from fowtio.study.farm import FARM, FarmLayout, deck_layout, read_layout
+from fowtio.study.form import (
+    Contents,
+    Form,
+    FormTable,
+    Value,
+    defaults_of,
+    entries,
+    entry,
+    read_form,
+)
 from fowtio.study.kinds import (
     FILE,
     FILES,
@@ -271,7 +280,7 @@ class Study:
         Time series that `validate` compares with.
     published : tuple
         Mode and published natural period [s].
-    farm : Layout or None
+    farm : FarmLayout or None
         The floaters of a farm. The other attributes then apply to each of them.
     """
 
@@ -310,7 +319,7 @@ class Study:
     decays: tuple[DecayReference, ...] = ()
     published: tuple[tuple[str, float], ...] = ()
     commission: Commission = field(default_factory=Commission)
-    farm: Layout | None = None
+    farm: FarmLayout | None = None
 
     __repr__ = brief_repr
 
@@ -426,7 +435,7 @@ _PERIODS = (
     Value("Mode", "mode", choice(PLATFORM_DOFS + TOWER_MODES), "degree of freedom"),
     Value("Period", "period", number("s", above=0), "natural period"),
 )
-_LINEARISATIONS = Table("NLin", "linearisations", "linearisations", entries(LinearisationEntry))
+_LINEARISATIONS = FormTable("NLin", "linearisations", "linearisations", entries(LinearisationEntry))
 STUDY_FILE = Form(
     what="study file",
     title="FOWTIO STUDY FILE",
@@ -443,7 +452,9 @@ STUDY_FILE = Form(
         "LOAD CASES": (LOAD_CASES,),
         "FARM": FARM,
         "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
-        "PUBLISHED NATURAL PERIODS": (Table("NPub", "published", "published periods", _PERIODS),),
+        "PUBLISHED NATURAL PERIODS": (
+            FormTable("NPub", "published", "published periods", _PERIODS),
+        ),
         "REFERENCES": REFERENCE_TABLES,
         "REPORT": entries(Commission),
     },

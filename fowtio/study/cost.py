@@ -8,7 +8,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.study.form import Form, Table, Value, defaults_of, entries, entry, read_form
+from fowtio.study.form import Form, FormTable, Value, defaults_of, entries, entry, read_form
 from fowtio.study.kinds import TEXT, choice, number
 from model.design.anchors import DRAG_SOILS, PILE_SOILS, SAFETY
 from model.design.cost import PlateLayout, Prices
@@ -135,7 +135,7 @@ COST_FILE = Form(
         "SITE AND MOORING": entries(CostFile) + _LINES,
         "FABRICATION AND PRICES": _PLATES + _PRICES,
         "ENERGY": _FINANCE,
-        "DESIGNS": (Table("NDesigns", "designs", "designs", _DESIGNS),),
+        "DESIGNS": (FormTable("NDesigns", "designs", "designs", _DESIGNS),),
     },
 )
 

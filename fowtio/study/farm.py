@@ -10,7 +10,7 @@ from math import dist
 from pathlib import Path
 
 from fowtio.deck.farm import FARM_SUFFIX, FarmDeck, read_farm_deck
-from fowtio.study.form import Contents, Table, Value, entries, entry
+from fowtio.study.form import Contents, FormTable, Value, entries, entry
 from fowtio.study.kinds import FILE, TEXT, number
 from fowtio.study.load_cases import TURBULENCE
 
@@ -50,7 +50,7 @@ class WindEntry:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Layout:
+class FarmLayout:
     """The floaters of a study, and the FAST.Farm deck that places them, if any."""
 
     floaters: tuple[FloaterEntry, ...]
@@ -61,22 +61,22 @@ class Layout:
 
 FARM = (
     Value("SharedMooring", "shared_mooring", FILE, "MoorDyn file of several floaters", None),
-    Table("NFloaters", "floaters", "floaters of a farm", entries(FloaterEntry)),
-    Table("NWinds", "winds", "winds of single turbines of a farm", entries(WindEntry)),
+    FormTable("NFloaters", "floaters", "floaters of a farm", entries(FloaterEntry)),
+    FormTable("NWinds", "winds", "winds of single turbines of a farm", entries(WindEntry)),
 )
 
 
-def deck_layout(path: Path) -> Layout:
+def deck_layout(path: Path) -> FarmLayout:
     """Return the turbines of a FAST.Farm deck, named T1, T2, ...; raise FormatError."""
     deck = read_farm_deck(path)
     floaters = (
         FloaterEntry(name=f"T{k}", x=float(x), y=float(y), deck=file)
         for k, ((x, y), file) in enumerate(zip(deck.position, deck.decks, strict=True), start=1)
     )
-    return Layout(floaters=tuple(floaters), mooring=deck.mooring, deck=deck)
+    return FarmLayout(floaters=tuple(floaters), mooring=deck.mooring, deck=deck)
 
 
-def read_layout(contents: Contents) -> Layout | None:
+def read_layout(contents: Contents) -> FarmLayout | None:
     """Return the floaters of a study file, or None for a single one, and note the problems.
 
     The Deck of the contents becomes that of the first floater if it is a FAST.Farm deck or absent.
@@ -97,7 +97,7 @@ def read_layout(contents: Contents) -> Layout | None:
     _check_floaters(contents, floaters)
     winds = contents.rows("winds", WindEntry)
     _check_winds(contents, winds, [floater.name for floater in floaters])
-    return Layout(floaters=floaters, mooring=mooring, winds=winds, deck=deck)
+    return FarmLayout(floaters=floaters, mooring=mooring, winds=winds, deck=deck)
 
 
 def _check_floaters(contents: Contents, floaters: Sequence[FloaterEntry]) -> None:

@@ -85,7 +85,7 @@ def defaults_of(declared: Callable, *values: Value) -> tuple[Value, ...]:
 
 
 @dataclass(frozen=True)
-class Table:
+class FormTable:
     """Table of a file, named by the number of its rows.
 
     Attributes
@@ -125,12 +125,12 @@ class Form:
     """
 
     what: str
-    sections: Mapping[str, Sequence[Value | Table]]
+    sections: Mapping[str, Sequence[Value | FormTable]]
     title: str = ""
     suffix: str = ""
     hint: str = ""
 
-    def items(self) -> dict[str, Value | Table]:
+    def items(self) -> dict[str, Value | FormTable]:
         """Values and tables by their names in lower case."""
         return {item.name.lower(): item for part in self.sections.values() for item in part}
 
@@ -284,7 +284,7 @@ def read_table(form: Form, path: Path, rows: Sequence[tuple[int, list[str]]]) ->
         With the problems that were found.
     """
     contents = Contents(path, path.stem)
-    table = next(item for item in form.items().values() if isinstance(item, Table))
+    table = next(item for item in form.items().values() if isinstance(item, FormTable))
     known = {c.name.lower(): c for c in table.columns}
     line, headings = rows[0]
     names = []
@@ -355,7 +355,7 @@ def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tupl
         item = items.get(named[1].lower()) if named else None
         if named and item is not None:
             written: Any = " ".join(map(unquote, named[0]))
-            if isinstance(item, Table):
+            if isinstance(item, FormTable):
                 rows = list(_table_lines(lines, line, items))
                 written = (written, rows)
             first, known = given.setdefault(item.name.lower(), (line, written))
@@ -383,7 +383,7 @@ def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[t
         if named and (item := names.get(named[1].lower())):
             described = cells[len(named[0]) + 1 :][:1] in _DASHES
             in_table = len(cells) >= width > 0 or (not width and cells[0].isidentifier())
-            if described or isinstance(item, Table) or not in_table:
+            if described or isinstance(item, FormTable) or not in_table:
                 return
         width = width or len(cells)
         yield i + 1, cells
@@ -395,7 +395,7 @@ def _take(form: Form, contents: Contents, given: Mapping[str, tuple[int | None, 
         line, written = given.get(name, (None, None))
         if name in given:
             contents.lines[item.key] = line
-        if isinstance(item, Table):
+        if isinstance(item, FormTable):
             contents.values[item.key] = tuple(_rows(item, contents, line, written))
         else:
             contents.values[item.key] = _value(item, contents, item.key, line, written)
@@ -423,7 +423,7 @@ def _value(item: Value, contents: Contents, key: str, line: int | None, written:
     return default
 
 
-def _rows(table: Table, contents: Contents, line: int | None, written: Any) -> Iterator[dict]:
+def _rows(table: FormTable, contents: Contents, line: int | None, written: Any) -> Iterator[dict]:
     """Rows of a table by key, each with its line; rows with a problem are left out."""
     text, lines = written or ("0", [])
     size = Value(table.name, table.key, number(whole=True, minimum=table.minimum))
@@ -454,7 +454,7 @@ def _rows(table: Table, contents: Contents, line: int | None, written: Any) -> I
 
 
 def _columns(
-    table: Table, contents: Contents, header: Sequence[str], line: int
+    table: FormTable, contents: Contents, header: Sequence[str], line: int
 ) -> list[tuple[Value, int]]:
     """Columns of a table with their indices in its rows; none after noting what is wrong."""
     indices = {name.lower(): k for k, name in enumerate(header)}

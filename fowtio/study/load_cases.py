@@ -14,7 +14,7 @@ from fowtio.deck.deck import read_deck
 from fowtio.errors import FormatError
 from fowtio.formats.text import number as read_number
 from fowtio.formats.text import read_lines
-from fowtio.study.form import Contents, Table, Value
+from fowtio.study.form import Contents, FormTable, Value
 from fowtio.study.kinds import TEXT, Kind, choice, number, opened
 from model.aero.aerodynamics import Parked
 from model.environment.current import Current
@@ -224,7 +224,7 @@ _LOAD_CASE = (
     ),
     Value("DLC", "design_case", TEXT, "design load case that the row belongs to", ""),
 )
-LOAD_CASES = Table("NStates", "states", "load cases", (*_COLUMNS, *_LOAD_CASE))
+LOAD_CASES = FormTable("NStates", "states", "load cases", (*_COLUMNS, *_LOAD_CASE))
 DESIGN_LOAD_CASES = replace(
     LOAD_CASES,
     columns=(

@@ -15,7 +15,7 @@ from fowtio.formats.text import find_file, is_number
 from fowtio.formats.text import number as read_number
 from fowtio.study.case import SETTINGS, Options
 from fowtio.study.cost import CostFile, read_cost
-from fowtio.study.form import Contents, Form, Table, Value, entries, entry, read_form
+from fowtio.study.form import Contents, Form, FormTable, Value, entries, entry, read_form
 from fowtio.study.hull import hull_dimensions
 from fowtio.study.kinds import FILE, FLAG, TEXT, WORDS, Kind, choice, nearest, number, numbers
 from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, parse_load_cases
@@ -290,16 +290,20 @@ OPTIMISATION_FILE = Form(
     sections={
         "SYSTEM": entries(OptimisationStudy) + _FURTHER + NOISE_BAND,
         "LOAD CASES": (DESIGN_LOAD_CASES,),
-        "FREQUENCIES": (Table("NFrequencies", "bands", "frequency bands", entries(FrequencyBand)),),
-        "DESIGN VARIABLES": (Table("NVariables", "spaces", "variables", _VARIABLES, minimum=1),),
+        "FREQUENCIES": (
+            FormTable("NFrequencies", "bands", "frequency bands", entries(FrequencyBand)),
+        ),
+        "DESIGN VARIABLES": (
+            FormTable("NVariables", "spaces", "variables", _VARIABLES, minimum=1),
+        ),
         "CONSTRAINTS": (
-            Table(
+            FormTable(
                 "NConstraints", "constraints", "constraints", (*entries(ConstraintEntry), _LIMITS)
             ),
         ),
-        "STAGES": (Table("NStages", "stages", "searches", entries(Stage), minimum=1),),
+        "STAGES": (FormTable("NStages", "stages", "searches", entries(Stage), minimum=1),),
         "PUBLISHED": (
-            Table(
+            FormTable(
                 "NPublished",
                 "published",
                 "published designs for validation/scripts/published_designs.py",

@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.study.form import Contents, Table, Value, entries, entry
+from fowtio.study.form import Contents, FormTable, Value, entries, entry
 from fowtio.study.kinds import FILE, FLAG, TEXT, Kind, choice, number, numbers
 from model.conventions import PLATFORM_DOFS
 from model.rotor.schedule import TORQUE_LAWS
@@ -125,7 +125,9 @@ class Coefficient:
         return units.get(self.kind, "--")[self.targets[0] in PLATFORM_DOFS[3:]]
 
 
-COEFFICIENTS = Table("NCoef", "coefficients", "damping and drag coefficients", entries(Coefficient))
+COEFFICIENTS = FormTable(
+    "NCoef", "coefficients", "damping and drag coefficients", entries(Coefficient)
+)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -166,12 +168,12 @@ class Parts:
     @property
     def names(self) -> list[str]:
         """Names in the study file of the given values that change the model."""
-        items: list[Value | Table] = [*entries(Parts), MEMBERS]
+        items: list[Value | FormTable] = [*entries(Parts), MEMBERS]
         items += [COEFFICIENTS] * any(c.value is not None for c in self.coefficients)
         return [i.name for i in items if getattr(self, i.key) is not None and i.key != "tower_tube"]
 
 
-MEMBERS = Table(
+MEMBERS = FormTable(
     "NMembers",
     "members",
     "members with Morison drag",

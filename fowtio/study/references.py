@@ -9,8 +9,8 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.formats.series.channels import WAVE, ChannelName
-from fowtio.formats.series.record import MEAN_REMOVED, MIN_SAMPLES, ZEROED, Recording, read_record
-from fowtio.study.form import Contents, Table, Value, defaults_of, entries, entry
+from fowtio.formats.series.record import MEAN_REMOVED, MIN_SAMPLES, ZEROED, RecordSetup, read_record
+from fowtio.study.form import Contents, FormTable, Value, defaults_of, entries, entry
 from fowtio.study.kinds import FILE, FILES, TEXT, Kind, choice, number, numbers
 from fowtio.study.load_cases import FROM_REFERENCE
 from model.timeseries.measurement import wave_spectrum
@@ -60,7 +60,7 @@ class Tolerance:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Reference(Recording):
+class Reference(RecordSetup):
     """Time series, spectra or RAOs that a load case is compared with: a row of table NRef.
 
     The keywords `channels`, `scale`, `density_ratio`, `window`, `zero`, `sensor`, `probe` and
@@ -112,7 +112,7 @@ class Reference(Recording):
 
 
 @dataclass(frozen=True, kw_only=True)
-class DecayReference(Recording):
+class DecayReference(RecordSetup):
     """Free decay that the model is compared with: a row of table NDecay."""
 
     channel: str = entry("Channel", TEXT, "channel that decays")
@@ -159,7 +159,7 @@ def _vector(names: str, unit: str, words: tuple[str, ...] = ()) -> Kind:
 
 _RATIO = number(above=0)
 _RECORDING = defaults_of(
-    Recording,
+    RecordSetup,
     Value("FroudeScale", "scale", _RATIO, "70 for files at 1:70; all other columns are full scale"),
     Value("DensityRatio", "density_ratio", _RATIO, "water density of the study over the basin's"),
     Value("Window", "window", _vector("start end", "s"), "part of the record to use; -: all"),
@@ -178,7 +178,9 @@ _RECORDING = defaults_of(
     ),
     Value("Sheet", "sheet", TEXT, "sheet of a workbook; -: the longest"),
 )
-_PROBE = defaults_of(Recording, Value("Probe", "probe", _vector("x y", "m"), "wave-probe position"))
+_PROBE = defaults_of(
+    RecordSetup, Value("Probe", "probe", _vector("x y", "m"), "wave-probe position")
+)
 _NAME, *_OTHERS = entries(Reference)
 _FILES = Value(
     "RefFiles", "files", FILES, "time series of each seed, or a table of spectra or RAOs"
@@ -192,15 +194,17 @@ _CHANNELS = (
 )
 _STATE = Value("State", "state", TEXT, "load case, or a pattern with *")
 REFERENCE_TABLES = (
-    Table(
+    FormTable(
         "NRef",
         "references",
         "reference time series",
         (_NAME, _FILES, *_OTHERS, *_RECORDING, *_PROBE),
     ),
-    Table("NTol", "tolerances", "tolerances by channel", (_STATE, *entries(Tolerance))),
-    Table("NDecay", "decays", "free decays in still water", entries(DecayReference) + _RECORDING),
-    Table("NChan", "channels", "names of channels in the reference files", _CHANNELS),
+    FormTable("NTol", "tolerances", "tolerances by channel", (_STATE, *entries(Tolerance))),
+    FormTable(
+        "NDecay", "decays", "free decays in still water", entries(DecayReference) + _RECORDING
+    ),
+    FormTable("NChan", "channels", "names of channels in the reference files", _CHANNELS),
 )
 
 

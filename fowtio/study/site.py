@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from fowtio.atomic import write_file
-from fowtio.study.form import Contents, Form, Table, Value, entries, entry, read_form
+from fowtio.study.form import Contents, Form, FormTable, Value, entries, entry, read_form
 from fowtio.study.kinds import TEXT, choice, number
 from fowtio.study.load_cases import TURBULENCE_CLASSES, turbulence_kind
 from fowtio.study.writing import form_text
@@ -110,11 +110,13 @@ SITE_FILE = Form(
     sections={
         "SITE": entries(Site),
         "JOINT DISTRIBUTION": (
-            Table(
+            FormTable(
                 "NPar", "parameters", "the parameters of the distribution", _PARAMETERS, minimum=1
             ),
         ),
-        "DIRECTIONS": (Table("NDir", "directions", "directions of waves and wind", _DIRECTIONS),),
+        "DIRECTIONS": (
+            FormTable("NDir", "directions", "directions of waves and wind", _DIRECTIONS),
+        ),
     },
 )
 

@@ -9,7 +9,7 @@ from typing import Any
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import TOKEN, unquote
 from fowtio.formats.text import read_lines
-from fowtio.study.form import Contents, Form, Table, Value, scan
+from fowtio.study.form import Contents, Form, FormTable, Value, scan
 
 
 def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
@@ -32,7 +32,7 @@ def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
         chosen = [item for item in items if item.key in values]
         lines += [_rule(section)] if chosen else []
         for item in chosen:
-            if isinstance(item, Table):
+            if isinstance(item, FormTable):
                 lines += _table(item, values[item.key])
             else:
                 text = _written(item, values[item.key], "DEFAULT", quote=True)
@@ -75,13 +75,13 @@ class EditedFile:
             end = list(TOKEN.finditer(old.split("!")[0]))[: len(header)][-1].end()
             self._lines[line - 1] = f"{old[:end]}  {text}{old[end:]}"
 
-    def remove_table(self, table: Table) -> None:
+    def remove_table(self, table: FormTable) -> None:
         """Leave a table out of the text, if the file has it."""
         if found := self._given.get(table.name.lower()):
             _, heading, rows = self._table(table.name.lower())
             self._removed |= {found[0], *heading, *(line for line, _ in rows)}
 
-    def with_table(self, table: Table, rows: Sequence[Mapping], comments: Sequence[str]) -> str:
+    def with_table(self, table: FormTable, rows: Sequence[Mapping], comments: Sequence[str]) -> str:
         """Return the text with a table replaced, or added below the title."""
         count, *body = _table(table, rows)
         new, start, end = [count, *(f"! {text}" for text in comments), *body], 2, 2
@@ -122,7 +122,7 @@ def _written(item: Value, value: Any, blank: str, *, quote: bool) -> str:
     return text if " " not in text and (bare or not quote) else f'"{text}"'
 
 
-def _table(table: Table, rows: Sequence[Mapping[str, Any]]) -> list[str]:
+def _table(table: FormTable, rows: Sequence[Mapping[str, Any]]) -> list[str]:
     """Lines of a table: number of rows, names and units of the columns, aligned rows."""
     columns = [c for c in table.columns if any(c.key in row for row in rows) or not rows]
     cells = [[c.name for c in columns], [f"({c.kind.unit or '-'})" for c in columns]]

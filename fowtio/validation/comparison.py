@@ -13,7 +13,7 @@ from scipy.stats import kurtosis
 
 from fowtio.alerts import PASS, concerning, has_errors
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import Assembly, as_assembly
+from fowtio.analysis.assembly import OperatingPoints, as_assembly
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import loads_alerts
@@ -21,7 +21,7 @@ from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.turbsim import read_turbsim
-from fowtio.formats.series.channels import ERROR, WAVE, Finding
+from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
@@ -58,7 +58,7 @@ from fowtio.validation.results import (
     WAVES,
     ChannelComparison,
     ChannelErrors,
-    Histories,
+    ComparedHistories,
     SpectralValidation,
     Validation,
 )
@@ -85,7 +85,7 @@ MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 @entry_point
 def validate(
-    model: Model | Assembly,
+    model: Model | OperatingPoints,
     reference: Reference,
     *,
     quadratic_drag: bool = True,
@@ -171,10 +171,10 @@ def _compare_records(
             "without the wave elevation there are no RAOs and no replay, and sea state, signs and"
             " scale are not checked"
         )
-        limit = Finding(LIMIT, WAVE, text)
+        limit = ChannelFinding(LIMIT, WAVE, text)
     elif records.duration < needed:
         text = f"{records.duration:.0f} s remain, but RAOs and a replay need {needed:.0f} s"
-        limit = Finding(LIMIT, "record length", text)
+        limit = ChannelFinding(LIMIT, "record length", text)
     else:
         return _compare_spectra(prediction, reference, records, quadratic_drag)
     records = replace(records, findings=(*records.findings, limit))
@@ -572,7 +572,7 @@ def _record_figures(
 
 def _histories(
     model: TransferModel, records: Records, replay: Replay
-) -> tuple[Histories, dict[str, np.ndarray]]:
+) -> tuple[ComparedHistories, dict[str, np.ndarray]]:
     """Histories of the first record, and the correlations (c) over all records."""
     reference = [y - y.mean(axis=0) for y in records.cut(records.channels)]
     phases, replayed, correlations = None, None, {}
@@ -583,7 +583,7 @@ def _histories(
         correlations["correlation_same_waves"] = _mean_correlation(replay.series, reference)
         replayed = replay.series[0] - replay.series[0].mean(axis=0)
     time = (records.start + np.arange(len(reference[0]))) * records.step
-    first = Histories(
+    first = ComparedHistories(
         time=time, reference=reference[0], phases=phases[0] if phases else None, replayed=replayed
     )
     return first, correlations

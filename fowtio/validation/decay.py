@@ -8,10 +8,10 @@ from textwrap import shorten
 import numpy as np
 
 from fowtio.alerts import PASS
-from fowtio.analysis.assembly import Assembly, steady_case
+from fowtio.analysis.assembly import OperatingPoints, steady_case
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.errors import ModelError
-from fowtio.formats.series.channels import NOTE, Finding
+from fowtio.formats.series.channels import NOTE, ChannelFinding
 from fowtio.formats.series.record import read_record
 from fowtio.progress import log
 from fowtio.study.references import DecayReference
@@ -74,7 +74,7 @@ class DecayComparison:
     release: float = quantity("s")
     fit_residual: float = quantity("fraction of the variance")
     reference: DecayReference = internal()
-    findings: tuple[Finding, ...]
+    findings: tuple[ChannelFinding, ...]
     use: str
 
     @reported
@@ -117,7 +117,7 @@ class DecayComparison:
         return as_flag(self.verdict)
 
 
-def compare_decay(model: Assembly, reference: DecayReference) -> DecayComparison:
+def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayComparison:
     """Compare a free decay with the model.
 
     Parameters
@@ -195,9 +195,9 @@ def channel_decay(point: OperatingPoint, channel: str, amplitude: np.ndarray) ->
     return replace(model_decay(point.system, point.mean, modes, dof, of_dof), amplitude=amplitude)
 
 
-def _other_decays(fit: Decay, channel: str) -> list[Finding]:
+def _other_decays(fit: Decay, channel: str) -> list[ChannelFinding]:
     text = (
         f"the decay released at {fit.release:.0f} s is used; give those near"
         f" {', '.join(f'{t:.0f}' for t in fit.others)} s their own rows with a Window"
     )
-    return [Finding(NOTE, channel, text)] if fit.others else []
+    return [ChannelFinding(NOTE, channel, text)] if fit.others else []

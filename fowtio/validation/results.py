@@ -9,7 +9,7 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, Alert
-from fowtio.formats.series.channels import ERROR, FileChannel, Finding
+from fowtio.formats.series.channels import ERROR, ChannelFinding, FileChannel
 from fowtio.formats.series.spectra import FrequencyTable
 from fowtio.report.table import Table
 from fowtio.study.references import Reference, Tolerance
@@ -29,7 +29,7 @@ class Case(NamedTuple):
     title: str
     use: str
     checks: tuple[Check, ...]
-    findings: tuple[Finding, ...]
+    findings: tuple[ChannelFinding, ...]
 
     @property
     def has_errors(self) -> bool:
@@ -211,7 +211,7 @@ class ChannelComparison(ChannelErrors):
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Histories:
+class ComparedHistories:
     """The first record beside the model, deviations from the mean.
 
     Attributes
@@ -254,7 +254,7 @@ class Validation:
         Distinguishes several references of one load case.
     unmatched, missing : tuple of str
         Channels of the files that are not compared, and of the model that the files do not have.
-    findings : tuple of Finding
+    findings : tuple of ChannelFinding
         Remarks on the reference data.
     prediction_duration : float
         Reference period of the predicted extremes [s].
@@ -278,7 +278,7 @@ class Validation:
     suffix: str = ""
     unmatched: tuple[str, ...]
     missing: tuple[str, ...]
-    findings: tuple[Finding, ...]
+    findings: tuple[ChannelFinding, ...]
     prediction_duration: float
     alerts: tuple[Alert, ...] = ()
     tables: tuple[Table, ...] = ()
@@ -348,7 +348,7 @@ class SpectralValidation(Validation):
     predicted_spectrum: np.ndarray
     estimate: Estimate
     replay: Replay
-    histories: Histories
+    histories: ComparedHistories
     band: tuple[float, float]
     wave_error: float
     wind_error: float

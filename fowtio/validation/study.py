@@ -8,7 +8,7 @@ from math import inf
 from typing import TypeVar
 
 from fowtio.alerts import PASS, Alert, by_severity, concerning, require_plausible
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.study_points import assemble_study
 from fowtio.checks import assembly_alerts
 from fowtio.errors import CaseError, Problem
@@ -28,7 +28,7 @@ Row = TypeVar("Row", Reference, DecayReference)
 class StudyValidation:
     """A study against all of its references."""
 
-    assembly: Assembly
+    assembly: OperatingPoints
     comparisons: tuple[Validation, ...]
     decays: tuple[DecayComparison, ...] = ()
 

@@ -11,7 +11,7 @@ from scipy.integrate import trapezoid
 
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
-from fowtio.formats.series.channels import ERROR, WAVE, Finding
+from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
 from fowtio.formats.series.spectra import FrequencyTable, read_frequency_table
 from fowtio.study.references import Reference
 from fowtio.validation.evaluation import negligible_quantities, with_checks
@@ -134,7 +134,9 @@ def _rao_error(
     return float(np.linalg.norm(difference) / np.linalg.norm(given)) if given.any() else np.inf
 
 
-def _findings(result: LoadCaseResult, table: FrequencyTable, names: list[str]) -> list[Finding]:
+def _findings(
+    result: LoadCaseResult, table: FrequencyTable, names: list[str]
+) -> list[ChannelFinding]:
     """Response outside the range of the table, and a wave spectrum of another height."""
     inside, found = _in_range(result, table), []
     for name in names:
@@ -142,12 +144,12 @@ def _findings(result: LoadCaseResult, table: FrequencyTable, names: list[str]) -
         part, whole = (trapezoid(spectrum[k], result.omega[k]) for k in (inside, slice(None)))
         if part < COVERED * whole:
             text = f"the table covers {100 * part / whole:.0f} % of the predicted variance"
-            found.append(Finding(LIMIT, name, text))
+            found.append(ChannelFinding(LIMIT, name, text))
     if WAVE in table.spectra:
         waves = result.response.excitation.wave_spectrum.sum(axis=0)
         expected = 4 * np.sqrt(trapezoid(waves[inside], result.omega[inside]))
         given = 4 * np.sqrt(trapezoid(table.spectra[WAVE], table.omega))
         if abs(given - expected) > 0.1 * expected:
             text = f"Hs is {given:.3g} m in the table and {expected:.3g} m in the load case"
-            found.append(Finding(ERROR, WAVE, text))
+            found.append(ChannelFinding(ERROR, WAVE, text))
     return found

@@ -18,9 +18,9 @@ from itertools import cycle
 import numpy as np
 
 from model.design.anchors import SAFETY, drag_anchor_mass, suction_pile_size
-from model.design.floater import Floater
+from model.design.floater import MooredHull
 from model.design.hull import Plating
-from model.design.station_keeping import Section
+from model.design.station_keeping import LineSection
 from model.mooring.system import MooringState
 
 # submerged arc welding, double K butt weld (Zhou et al. 2021, in [1] eq. 8.5): minutes per metre at
@@ -187,8 +187,8 @@ def cost_items(
 
 
 def floater_cost(
-    floater: Floater,
-    sections: Sequence[Section],
+    floater: MooredHull,
+    sections: Sequence[LineSection],
     line_kind: str,
     loaded: MooringState,
     *,
@@ -202,7 +202,7 @@ def floater_cost(
 
     Parameters
     ----------
-    sections : sequence of Section
+    sections : sequence of LineSection
         Of one leg, from the anchor to the fairlead.
     line_kind : {"chain", "wire", "tendon", "taut", "semi_taut"}
     loaded : MooringState

@@ -22,7 +22,7 @@ class TurbineMass:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Floater:
+class MooredHull:
     """A moored hull with the ballast that keeps its draft.
 
     Attributes
@@ -68,7 +68,7 @@ class Floater:
         return self.hull.hydrostatic_stiffness(density, gravity) + weight + self.at_rest.stiffness
 
 
-def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> Floater:
+def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> MooredHull:
     """Ballast a hull to its draft in the water of its moorings, trimmed upright without wind.
 
     Raises
@@ -97,7 +97,7 @@ def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> Floa
             f"the platform would capsize, its metacentric height with the turbine is {height:.2f} "
             "m; take a wider hull, denser ballast or more draft"
         )
-    return Floater(
+    return MooredHull(
         hull=hull,
         mooring=mooring,
         at_rest=rest,

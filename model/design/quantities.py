@@ -16,8 +16,8 @@ from typing import Protocol
 import numpy as np
 
 from model.design.cost import CostItem, total_cost
-from model.design.floater import Floater
-from model.design.station_keeping import Section
+from model.design.floater import MooredHull
+from model.design.station_keeping import LineSection
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.loads.statistics import Statistics
 from model.mooring.system import MooringState
@@ -35,11 +35,11 @@ class AnalysedDesign(Protocol):
     """What the quantities are read from, in SI units. `case` is the name of a load case."""
 
     @property
-    def floater(self) -> Floater:
+    def floater(self) -> MooredHull:
         """The ballasted hull with its moorings."""
 
     @property
-    def sections(self) -> tuple[Section, ...]:
+    def sections(self) -> tuple[LineSection, ...]:
         """The section that each mooring line is."""
 
     @property

@@ -26,7 +26,7 @@ from model.design.station_keeping import (
     LONGEST,
     SAFETY,
     SIZES,
-    Section,
+    LineSection,
     StationKeeping,
     chain,
 )
@@ -59,13 +59,13 @@ def polyester(diameter: float) -> tuple[LineType, float]:
 _LINES = {"chain": chain, "polyester": polyester}
 
 
-def _section(kind: str, diameter: float, length: float) -> Section:
+def _section(kind: str, diameter: float, length: float) -> LineSection:
     strength = _LINES[kind](diameter)[1]
-    return Section(kind=kind, diameter=diameter, length=length, breaking_load=strength)
+    return LineSection(kind=kind, diameter=diameter, length=length, breaking_load=strength)
 
 
 def leg_mooring(
-    fairleads: np.ndarray, span: float, sections: Sequence[Section], water: Water
+    fairleads: np.ndarray, span: float, sections: Sequence[LineSection], water: Water
 ) -> MooringSystem:
     """Return equal legs from fairleads (l, 3) outwards to anchors at a horizontal distance [m].
 
@@ -113,7 +113,7 @@ class _Legs:
     """Equal legs at fairleads (l, 3), with their static state at n horizontal spans."""
 
     fairleads: np.ndarray
-    sections: tuple[Section, ...]
+    sections: tuple[LineSection, ...]
     span: np.ndarray
     horizontal: np.ndarray
     tension: np.ndarray
@@ -121,7 +121,7 @@ class _Legs:
     touches: np.ndarray
 
     @classmethod
-    def of(cls, fairleads: np.ndarray, sections: Sequence[Section], water: Water) -> _Legs:
+    def of(cls, fairleads: np.ndarray, sections: Sequence[LineSection], water: Water) -> _Legs:
         """Solve one leg from slack to the breaking load of its rope."""
         height, length = water["depth"] + fairleads[0, 2], sum(s.length for s in sections)
         rope = [section.kind for section in sections].index("polyester")
@@ -287,7 +287,7 @@ def _taut_legs(
 
 def _semi_taut_sections(
     height: float, size: float, link: float | None, water: Water
-) -> tuple[Section, Section]:
+) -> tuple[LineSection, LineSection]:
     """Return a rope, and the lightest chain that stays on the seabed up to its allowed tension."""
     rope = _section("polyester", size, round(_ROPE_FRACTION * height, 1))
     for diameter in [link] if link else _chain_sizes(rope.breaking_load):

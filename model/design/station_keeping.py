@@ -30,7 +30,7 @@ SIZES = np.arange(0.04, 0.301, 0.005)  # m
 
 
 @dataclass(frozen=True, kw_only=True)
-class Section:
+class LineSection:
     """Part of a leg: "chain", "wire" or "polyester", with nominal diameter, length and MBL (SI)."""
 
     kind: str
@@ -47,7 +47,7 @@ class StationKeeping:
     ----------
     kind : str
         "chain", "wire", "tendon", "taut" or "semi_taut".
-    sections : tuple of Section
+    sections : tuple of LineSection
         Of one leg, from the anchor to the fairlead.
     steady_tension : float
         Maximum tension under the steady load [N].
@@ -57,7 +57,7 @@ class StationKeeping:
 
     mooring: MooringSystem
     kind: str
-    sections: tuple[Section, ...]
+    sections: tuple[LineSection, ...]
     steady_tension: float
     offset: float
 
@@ -94,11 +94,11 @@ def strand(diameter: float) -> tuple[LineType, float]:
 LINES = {"chain": chain, "wire": strand}
 
 
-def line_section(line: LineType, kind: str, length: float) -> Section:
+def line_section(line: LineType, kind: str, length: float) -> LineSection:
     """Return the section of one of LINES that has the mass per length of a line."""
     diameter = float(np.sqrt(line.mass_per_length / LINES[kind](1.0)[0].mass_per_length))
     strength = LINES[kind](diameter)[1]
-    return Section(kind=kind, diameter=diameter, length=length, breaking_load=strength)
+    return LineSection(kind=kind, diameter=diameter, length=length, breaking_load=strength)
 
 
 def catenary_mooring(
@@ -341,7 +341,9 @@ def _summary(
     return StationKeeping(
         mooring=mooring,
         kind=kind,
-        sections=(Section(kind=material, diameter=size, length=length, breaking_load=strength),),
+        sections=(
+            LineSection(kind=material, diameter=size, length=length, breaking_load=strength),
+        ),
         steady_tension=float(state.fairlead_tension.max()),
         offset=float(state.offset[0]),
     )

@@ -81,7 +81,7 @@ class Iterate:
         self._evaluate()
 
 
-class LinearEquations(Protocol):
+class IteratedEquations(Protocol):
     """What the iteration needs of `Equations`; terms and motion are of the equations' own types."""
 
     amplitude: np.ndarray
@@ -97,7 +97,7 @@ class LinearEquations(Protocol):
 
 
 def converge(
-    equations: LinearEquations, iterates: Sequence[Iterate], settings: Settings
+    equations: IteratedEquations, iterates: Sequence[Iterate], settings: Settings
 ) -> tuple[Any, Any, dict[str, Convergence]]:
     """Return the final motion, the terms of stage 1 in it, and the convergence of each force.
 

@@ -121,7 +121,7 @@ class _StackedLines(Force):
 
 
 @dataclass(frozen=True, eq=False)
-class _Coefficients:
+class _LineCoefficients:
     drag: Drag
     speed: np.ndarray  # (b, legs), of the fairleads in the motion that the drag belongs to
 
@@ -146,22 +146,22 @@ class _LinearLines(LinearisedForce):
         self.bands = np.concatenate([bands, bands * omega**2]).T
         self.fairleads = [legs.fairleads for legs in lines.legs.values()]
 
-    def terms(self, coefficients: _Coefficients) -> LinearTerms:
+    def terms(self, coefficients: _LineCoefficients) -> LinearTerms:
         force = force_on_platform(self.lines, coefficients.drag) @ self.interpolation
         force, d = np.moveaxis(force, -1, 1), self.lines.motions
         return LinearTerms(dynamic_stiffness=force[..., :d], excitation=-force[..., d:])
 
-    def update(self, motion: Motion, coefficients: _Coefficients | None) -> _Coefficients:
+    def update(self, motion: Motion, coefficients: _LineCoefficients | None) -> _LineCoefficients:
         self._follow(motion.mean)
         start = coefficients.drag if coefficients else None
         drag = converged_drag(self.lines, self._spectra(self._drive(motion)), start, DRAG_RTOL)
-        return _Coefficients(drag, self._speed(motion))
+        return _LineCoefficients(drag, self._speed(motion))
 
-    def residual(self, motion: Motion, coefficients: _Coefficients) -> np.ndarray:
+    def residual(self, motion: Motion, coefficients: _LineCoefficients) -> np.ndarray:
         moved = (self.force.offsets(motion.mean, self.offsets) != self.offsets).any(axis=1)
         return np.maximum(relative_change(coefficients.speed, self._speed(motion)), moved)
 
-    def result(self, motion: Motion, coefficients: _Coefficients) -> LineResponse:
+    def result(self, motion: Motion, coefficients: _LineCoefficients) -> LineResponse:
         lines, drive = self.lines, self._drive(motion)
         spectra = self._spectra(drive)
         found = line_response(lines, spectra, coefficients.drag)

@@ -19,7 +19,7 @@ from numpy.typing import NDArray
 from model import fourier
 from model.dynamics.excitation import Excitation
 from model.rotor.cycles import record_damage, transition_damage
-from model.rotor.records import Records, random_records, replicate_weights
+from model.rotor.records import RandomRecords, random_records, replicate_weights
 from model.rotor.response import ROTOR_SIGNALS, THRUST, NacelleMotion, RotorResponse
 from model.rotor.simulation import ControlledRotor, RotorStep
 from model.rotor.tangent import TangentRotor, tangent_rotor
@@ -59,7 +59,7 @@ class RotorInWind:
     thrust_factor: float = 1.0
     refinement: int = 1
 
-    def records(self, spectra: Excitation, realisations: int, seed: int) -> Records:
+    def records(self, spectra: Excitation, realisations: int, seed: int) -> RandomRecords:
         """Return groups of random records at the time step of this rotor."""
         return random_records(spectra, realisations, seed, self.rotor.time_scale, self.refinement)
 
@@ -72,7 +72,7 @@ class RotorInWind:
     def _steps(self) -> dict[float, RotorStep]:
         return {}
 
-    def inputs(self, records: Records, motion: NDArray) -> NDArray:
+    def inputs(self, records: RandomRecords, motion: NDArray) -> NDArray:
         """Return the inputs (t, 3, c) of `RotorStep`.
 
         The motion (f, 3, c) holds the Fourier amplitudes of the nacelle velocity along the shaft,
@@ -124,7 +124,7 @@ class Sample:
     minima, maxima : (k, c) array
     """
 
-    records: Records
+    records: RandomRecords
     motion: NDArray
     varying: NDArray
     thrust: NDArray
@@ -159,7 +159,7 @@ class Sample:
 
 def simulate_sample(
     wind: RotorInWind,
-    records: Records,
+    records: RandomRecords,
     motion: NDArray,
     instrument: NDArray,
     to_feedback: NDArray | None = None,
@@ -201,14 +201,14 @@ def simulate_sample(
     )
 
 
-def sample_at_rest(wind: RotorInWind, records: Records) -> Sample:
+def sample_at_rest(wind: RotorInWind, records: RandomRecords) -> Sample:
     """Simulate the rotor with the nacelle at rest."""
     still = np.zeros_like(records.wind, shape=(len(records.wind), 3, records.wind.shape[1]))
     return simulate_sample(wind, records, still, records.wind)
 
 
 def _feedback_response(
-    wind: RotorInWind, records: Records, inputs: NDArray, signals: NDArray
+    wind: RotorInWind, records: RandomRecords, inputs: NDArray, signals: NDArray
 ) -> NDArray:
     """Return `Sample.to_feedback` from a second simulation with a slightly different motion.
 

@@ -39,7 +39,7 @@ _UNIFORM = 0.65  # fraction of the selection probability that does not depend on
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Records:
+class RandomRecords:
     """c periodic records of waves and wind.
 
     Attributes
@@ -88,7 +88,7 @@ class Records:
 
 def random_records(
     spectra: Excitation, realisations: int, seed: int, time_scale: float = 1.0, refinement: int = 1
-) -> Records:
+) -> RandomRecords:
     """Return `GROUPS` independent groups of records with the spectra of one load case.
 
     The number of realisations is rounded up to equal groups of pairs. Turbulence that is slower
@@ -106,7 +106,7 @@ def random_records(
     of_wind, of_waves, weights = map(np.hstack, zip(*groups, strict=True))
     # A shift over the harmonics gives each heading other phases.
     shifted = (np.arange(len(lines)) + 23 * np.arange(len(waves))[:, None]) % len(lines)
-    return Records(
+    return RandomRecords(
         step=step,
         count=count,
         waves=waves * of_waves[shifted],

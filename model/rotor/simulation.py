@@ -100,7 +100,7 @@ class ControlledRotor:
         return np.arange(0.5 * self.time_scale, 50.0, 0.5 * self.time_scale)
 
     @cached_property
-    def load_table(self) -> time_step.Table:
+    def load_table(self) -> time_step.CoefficientTable:
         """Thrust and torque coefficients, and their increments per squared intensity."""
         grid = _uniform_grid(self.performance, _CELLS)
         steady, turbulent = (
@@ -110,7 +110,7 @@ class ControlledRotor:
         return _table(grid, np.concatenate([steady, (turbulent - steady) / _WITHIN**2], axis=-1))
 
     @cached_property
-    def induction_table(self) -> time_step.Table:
+    def induction_table(self) -> time_step.CoefficientTable:
         """Axial induction in equilibrium; zero without dynamic inflow."""
         grid = _uniform_grid(self.performance, _CELLS)
         if self.inflow is None:
@@ -118,7 +118,7 @@ class ControlledRotor:
         return _table(grid, self.performance.induction_spline(*grid))
 
     @cached_property
-    def estimator_table(self) -> time_step.Table:
+    def estimator_table(self) -> time_step.CoefficientTable:
         """Power coefficient as ROSCO interpolates it, linearly between the entries of its table.
 
         An evenly spaced table keeps its grid: its optimum, where turbines operate, is a kink.
@@ -181,9 +181,9 @@ def _uniform_grid(performance: RotorPerformance, cells: tuple[int, ...]) -> list
     return [np.linspace(x[0], x[-1], n + 1) for x, n in zip(axes, cells, strict=True)]
 
 
-def _table(grid: list[NDArray], values: NDArray) -> time_step.Table:
+def _table(grid: list[NDArray], values: NDArray) -> time_step.CoefficientTable:
     ratio, pitch = grid
-    return time_step.Table(
+    return time_step.CoefficientTable(
         ratio[0], ratio[1] - ratio[0], pitch[0], pitch[1] - pitch[0], np.atleast_3d(values).copy()
     )
 
@@ -236,7 +236,7 @@ class RotorStep:
         self.filters: list[time_step.DiscreteFilter] = []
         radius = float(rotor.performance.radius)
         area = float(rotor.performance.pressure_area)
-        self.drivetrain = time_step.Drivetrain(
+        self.drivetrain = time_step.RigidDrivetrain(
             radius,
             area,
             float(rotor.inertia),
@@ -372,7 +372,7 @@ class RotorStep:
 
     def _integrate(
         self,
-        drivetrain: time_step.Drivetrain,
+        drivetrain: time_step.RigidDrivetrain,
         wake: time_step.Wake,
         state: NDArray,
         inputs: NDArray,

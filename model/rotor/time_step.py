@@ -46,7 +46,7 @@ _NARROWEST = 1e-12  # width of the ramp that represents a jump in a curve
 WORK_ROWS = 16  # of intermediate signals; a filter needs as many more as it has states
 
 
-class Table(NamedTuple):
+class CoefficientTable(NamedTuple):
     """v quantities on a uniform grid of tip-speed ratio (i) and blade pitch (j)."""
 
     first_ratio: float
@@ -63,7 +63,7 @@ class DiscreteFilter(NamedTuple):
     matrix: NDArray  # (n + 1, n + 1): [[A, B], [C, D]]
 
 
-class Drivetrain(NamedTuple):
+class RigidDrivetrain(NamedTuple):
     """Rigid rotor.
 
     The table holds thrust and torque coefficients, then their increments per squared turbulence
@@ -75,7 +75,7 @@ class Drivetrain(NamedTuple):
     inertia: float
     gearbox_efficiency: float
     within: float  # standard deviation of the wind speed within the disk
-    coefficients: Table
+    coefficients: CoefficientTable
     minimum_wind: float  # keeps the tip-speed ratio finite
 
 
@@ -85,11 +85,11 @@ class Wake(NamedTuple):
     row: int
     time_constant: float
     radius: float
-    induction: Table
+    induction: CoefficientTable
 
 
 class AssumedRotor(NamedTuple):
-    """The constants of `Drivetrain` that the controller uses; they may differ from the actual."""
+    """The constants of the drivetrain that the controller uses; the actual ones may differ."""
 
     radius: float
     pressure_area: float
@@ -105,7 +105,7 @@ class Estimator(NamedTuple):
     decay: float  # of the estimated turbulence, per metre of advection
     rotor: AssumedRotor
     kalman_gains: NDArray  # (k, 3), at multiples of KALMAN_SPACING
-    power_coefficient: Table
+    power_coefficient: CoefficientTable
     measured: DiscreteFilter
     output: DiscreteFilter
     torque: DiscreteFilter
@@ -205,7 +205,12 @@ def _ramp(curve: NDArray, k: int) -> tuple[float, float]:
 
 @kernel
 def _look_up(
-    table: Table, radius: float, speed: NDArray, wind: NDArray, pitch: NDArray, work: NDArray
+    table: CoefficientTable,
+    radius: float,
+    speed: NDArray,
+    wind: NDArray,
+    pitch: NDArray,
+    work: NDArray,
 ) -> None:
     """Interpolate the v quantities bilinearly, into the first v rows of `work`."""
     (rows, columns, count), values = table.values.shape, table.values
@@ -226,7 +231,9 @@ def _look_up(
 
 
 @compiled
-def look_up(table: Table, radius: float, speed: NDArray, wind: NDArray, pitch: NDArray) -> NDArray:
+def look_up(
+    table: CoefficientTable, radius: float, speed: NDArray, wind: NDArray, pitch: NDArray
+) -> NDArray:
     """Interpolate the quantities (v, c) bilinearly. They are constant outside the grid."""
     work = np.empty((table.values.shape[2] + 2, len(wind)))
     _look_up(table, radius, speed, wind, pitch, work)
@@ -294,7 +301,12 @@ def equivalent_wind(wake: Wake, step: float, state: NDArray, wind: NDArray) -> N
 
 @inlined
 def _accelerate(
-    rotor: Drivetrain, step: float, state: NDArray, wind: NDArray, thrust: NDArray, work: NDArray
+    rotor: RigidDrivetrain,
+    step: float,
+    state: NDArray,
+    wind: NDArray,
+    thrust: NDArray,
+    work: NDArray,
 ) -> None:
     """Advance the rotor speed by the two-step Adams-Bashforth method, and set the thrust."""
     _look_up(rotor.coefficients, rotor.radius, state[SPEED], wind, state[PITCH], work)
@@ -311,7 +323,7 @@ def _accelerate(
 
 
 @kernel
-def _estimated_sum(rotor: Drivetrain, state: NDArray, out: NDArray) -> None:
+def _estimated_sum(rotor: RigidDrivetrain, state: NDArray, out: NDArray) -> None:
     for c in range(len(out)):
         total = state[ESTIMATED_TURBULENCE, c] + state[ESTIMATED_MEAN, c]
         out[c] = _clip(total, rotor.minimum_wind, np.inf)
@@ -320,7 +332,7 @@ def _estimated_sum(rotor: Drivetrain, state: NDArray, out: NDArray) -> None:
 @inlined
 def _estimate_wind(
     law: Estimator,
-    rotor: Drivetrain,
+    rotor: RigidDrivetrain,
     step: float,
     state: NDArray,
     measured: tuple[NDArray, NDArray],
@@ -484,7 +496,7 @@ def _smooth_set_points(
 @inlined
 def _control(
     law: Controller,
-    rotor: Drivetrain,
+    rotor: RigidDrivetrain,
     step: float,
     state: NDArray,
     inputs: NDArray,
@@ -515,7 +527,7 @@ def _control(
 @unmanaged
 def integrate(
     law: Controller,
-    rotor: Drivetrain,
+    rotor: RigidDrivetrain,
     wake: Wake,
     step: float,
     state: NDArray,

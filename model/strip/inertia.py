@@ -34,7 +34,7 @@ _SIDE_RATIO = np.array([0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0])
 _RECTANGLE = np.array([2.23, 1.98, 1.70, 1.51, 1.36, 1.21, 1.14])
 
 
-class _Elements(NamedTuple):
+class _InertiaElements(NamedTuple):
     """The arrays of `InertiaElements` and `DriftMembers`, with masses divided by the density."""
 
     position: NDArray
@@ -125,12 +125,12 @@ def _buoyant(member: StripMember) -> Iterator[MemberShape]:
         yield replace(member.resized(size), start=start, end=end)
 
 
-def _joined(parts: Iterable[_Elements]) -> _Elements:
+def _joined(parts: Iterable[_InertiaElements]) -> _InertiaElements:
     empty = [np.zeros((0, *[3] * axes)) for axes in (1, 2, 2, 2, 1, 0, 0)]
-    return _Elements(*map(np.concatenate, zip(empty, *parts, strict=True)))
+    return _InertiaElements(*map(np.concatenate, zip(empty, *parts, strict=True)))
 
 
-def _wetted(member: StripMember, length_scale: float) -> _Elements:
+def _wetted(member: StripMember, length_scale: float) -> _InertiaElements:
     wet = member.fraction_below(0.0)
     count = int(np.ceil(wet * member.length * _STRIPS / length_scale))
     step = wet / max(count, 1)
@@ -138,7 +138,7 @@ def _wetted(member: StripMember, length_scale: float) -> _Elements:
     return _strips(member, along, np.full(2 * count, step * member.length / 2))
 
 
-def _strips(member: StripMember, along: NDArray, length: NDArray) -> _Elements:
+def _strips(member: StripMember, along: NDArray, length: NDArray) -> _InertiaElements:
     """Return the strips of lengths (s,) [m] at fractions (s,) of a member."""
     size, taper, frame = between(member.size, along), member.taper(along), member.frame
     area = member.fullness * size.prod(axis=1)
@@ -152,7 +152,7 @@ def _strips(member: StripMember, along: NDArray, length: NDArray) -> _Elements:
     added, displaced = tensor(normal_b, normal_a, axial), tensor(area, area, 0.0)
     inertia = added + between(member.pressure, along)[:, None, None] * displaced
     exposed = length * taper.sum(axis=1) * between(member.axial_pressure, along)
-    return _Elements(
+    return _InertiaElements(
         position=member.points(along),
         added=added,
         inertia=tensor(0.0, 0.0, axial) if member.diffracts else inertia,
@@ -163,8 +163,8 @@ def _strips(member: StripMember, along: NDArray, length: NDArray) -> _Elements:
     )
 
 
-def _joint(joint: Joint) -> _Elements:
+def _joint(joint: Joint) -> _InertiaElements:
     sphere, zero = 2 / 3 * joint.outward(3), np.zeros(1)
     added = joint.added_mass * np.outer(sphere, sphere)[None] / max(np.sqrt(sphere @ sphere), 1e-9)
     area = -joint.pressure * joint.outward(2)[None]
-    return _Elements(joint.position[None], added, added, 0 * added, area, zero, zero)
+    return _InertiaElements(joint.position[None], added, added, 0 * added, area, zero, zero)

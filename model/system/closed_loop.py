@@ -25,7 +25,7 @@ from model.rotor.closed_loop import (
     simulate_sample,
 )
 from model.rotor.cumulants import ThrustCumulants, thrust_cumulants
-from model.rotor.records import Records, replicate_weights
+from model.rotor.records import RandomRecords, replicate_weights
 from model.rotor.response import ROTOR_SIGNALS, THRUST, RotorResponse
 from model.system.response import Response
 
@@ -187,7 +187,7 @@ def _signal_spectra(response: Response) -> NDArray:
 
 def solve_closed_loop(
     wind: RotorInWind,
-    records: Records,
+    records: RandomRecords,
     solve_with: Callable[[RotorResponse], Response],
     start: RotorResponse,
 ) -> ClosedLoopSolution:
@@ -241,7 +241,7 @@ def simulate_pass(
     wind: RotorInWind,
     response: Response,
     rotor: RotorResponse,
-    records: Records,
+    records: RandomRecords,
     thrust: NDArray,
     to_feedback: NDArray | None = None,
 ) -> Sample:
@@ -255,7 +255,7 @@ def simulate_pass(
 
 
 def equivalent_winds(
-    rotor: RotorResponse, records: Records, thrust: NDArray
+    rotor: RotorResponse, records: RandomRecords, thrust: NDArray
 ) -> tuple[NDArray, NDArray]:
     """Return the inputs (f, c) to `Response.to_wind` for the wind and for a residual thrust (f, c).
 
@@ -269,7 +269,7 @@ def equivalent_winds(
 
 
 def _motion(
-    response: Response, rotor: RotorResponse, records: Records, thrust: NDArray, rows: NDArray
+    response: Response, rotor: RotorResponse, records: RandomRecords, thrust: NDArray, rows: NDArray
 ) -> tuple[NDArray, NDArray]:
     """Return Fourier amplitudes (f, k, c) with and without the residual thrust (f, c).
 

@@ -23,7 +23,7 @@ from model.loads.extremes import hermite_ratio, nonlinear_amplitude
 from model.loads.non_gaussian import channel_shape
 from model.loads.periodic import Harmonics
 from model.rotor.closed_loop import residual_thrust
-from model.rotor.records import STEP, Records
+from model.rotor.records import STEP, RandomRecords
 from model.rotor.response import THRUST
 from model.structure.channels import CYCLIC_ROWS
 from model.structure.kinematics import ROOT_CHANNELS
@@ -220,7 +220,7 @@ def _closed_loop(
     """
     period = 2 * np.pi / lines[1]
     half = min(round(period / STEP / rotor.wind.rotor.time_scale / 2), len(lines) - 1)
-    records = Records(
+    records = RandomRecords(
         step=period / half / 2,
         count=2 * half,
         waves=waves[:, : half + 1, None],

@@ -228,7 +228,7 @@ def test_members_of_an_fmu_stay_in_the_temporary_folder(places, private, monkeyp
 
 def test_controller_log_does_not_follow_a_link(private):
     """The controller appends a suffix to avcOUTNAME and opens that file, as ROSCO does."""
-    from fowtio.fmu.simulation.discon import Discon
+    from fowtio.fmu.simulation.discon import BladedController
 
     if shutil.which("gcc") is None:
         pytest.skip("no C compiler is installed")
@@ -240,6 +240,6 @@ def test_controller_log_does_not_follow_a_link(private):
     )
     subprocess.run(["gcc", "-shared", "-fPIC", "-o", library, source], check=True)
     Path("fowtio.dbg").symlink_to(private / "ultimate.nc")
-    controller = Discon(source, library)
+    controller = BladedController(source, library)
     controller(0.0, 0.1, {})
     assert Path(controller.message.value.decode()).is_file()

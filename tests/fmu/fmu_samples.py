@@ -10,10 +10,10 @@ from fowtio.fmu.description import Description, describe
 from fowtio.fmu.tables import (
     REPEAT_PERIOD,
     DragTable,
-    Inside,
+    FmuRotor,
+    FmuTables,
     NoiseTable,
     PeriodicTable,
-    RotorTable,
     SeaTable,
     TurbulenceTable,
 )
@@ -114,7 +114,7 @@ def loaded_oscillator(wind: float) -> StateSpace:
     )
 
 
-def scheduled(rotor: RotorTable | None = None) -> Description:
+def scheduled(rotor: FmuRotor | None = None) -> Description:
     """Return an FMU of two operating points with all tables; they have no physical meaning."""
     noise = NoiseTable(
         columns=("wind", "Small", "Large"),
@@ -123,7 +123,7 @@ def scheduled(rotor: RotorTable | None = None) -> Description:
         scale=NOISE_SCALE,
     )
     calm = SeaState(significant_height=0.0, peak_period=10.0)
-    inside = Inside(
+    inside = FmuTables(
         turbulence=TurbulenceTable(points=(noise, noise), intensity=INTENSITY),
         periodic=PeriodicTable(
             columns=("Small",),

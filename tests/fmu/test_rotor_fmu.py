@@ -20,10 +20,10 @@ from fowtio.errors import ModelError
 from fowtio.fmu.archive import write_fmu
 from fowtio.fmu.check import simulate_load_case
 from fowtio.fmu.export import export_fmu
-from fowtio.fmu.simulation.discon import Discon
+from fowtio.fmu.simulation.discon import BladedController
 from fowtio.fmu.simulation.runner import Runner
 from fowtio.fmu.simulation.simulate import simulate_fmu
-from fowtio.fmu.tables import Inside, rotor_table
+from fowtio.fmu.tables import FmuTables, rotor_table
 from fowtio.study.case import load
 from model.aero.dynamic_inflow import DynamicInflow
 from model.reduce.ports import SENSED_BLEND, SENSED_ROWS
@@ -71,7 +71,7 @@ def _rotor_fmu(rotor, path, controller: bool):
         space,
         "Rotor",
         wind_speed=(WIND,),
-        inside=Inside(rotor=table, wind_filter=np.array([FILTER])),
+        inside=FmuTables(rotor=table, wind_filter=np.array([FILTER])),
         inputs=["wind"] if controller else ["wind", "blade_pitch", "generator_torque"],
         model_exchange=not controller,
     )
@@ -140,16 +140,16 @@ def test_rosco_with_several_logs(oc4_folder, tmp_path):
     path = Path(shutil.copytree(oc4_folder / "input", tmp_path / "input"), "DISCON.IN")
     path.write_text("2 ! LoggingLevel\n" + path.read_text())
     rated = {"Generator.Speed": 122.9, "Rotor.Speed": 1.267, "Wind.RelativeSpeed": WIND}
-    _, torque = Discon(path)(0.0, 0.1, rated)
+    _, torque = BladedController(path)(0.0, 0.1, rated)
     assert torque == pytest.approx(43093.55, rel=0.01)  # the rated torque of the NREL 5 MW turbine
 
 
 def test_a_missing_controller_is_said(tmp_path):
     with pytest.raises(ModelError, match="no such controller input file"):
-        Discon(tmp_path / "DISCON.IN")
+        BladedController(tmp_path / "DISCON.IN")
     (tmp_path / "DISCON.IN").write_text("")
     with pytest.raises(ModelError, match="no controller with a Bladed interface"):
-        Discon(tmp_path / "DISCON.IN", tmp_path / "none.so")
+        BladedController(tmp_path / "DISCON.IN", tmp_path / "none.so")
 
 
 @pytest.mark.extended

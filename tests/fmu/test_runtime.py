@@ -33,7 +33,7 @@ from fowtio.fmu.archive import write_fmu
 from fowtio.fmu.runtime import binary
 from fowtio.fmu.runtime.arrays import DATA_FILE, model_arrays, pack_arrays
 from fowtio.fmu.simulation.runner import Runner
-from fowtio.fmu.tables import REPEAT_PERIOD, Inside
+from fowtio.fmu.tables import REPEAT_PERIOD, FmuTables
 from model.mooring.dynamic import nonlinear_variance_factor
 from model.reduce.line_drag import LineDrag
 
@@ -294,7 +294,7 @@ def test_line_drag_grows_with_the_amplitude(tmp_path, growth, gains):
         corner=0.1,
     )
     direct = replace(oscillator(), c=np.zeros((3, 2)), d=np.eye(3, 1))
-    description = make(drag.filtered(direct), "Line", inside=Inside(line_drag=(drag,)))
+    description = make(drag.filtered(direct), "Line", inside=FmuTables(line_drag=(drag,)))
     time, passed = np.arange(4001) * 0.05, 1j / (1j + 0.1)
     scale = np.sqrt(nonlinear_variance_factor(np.array(1 + growth)))
     with Runner(write_fmu(description, tmp_path / "line.fmu")) as runner:

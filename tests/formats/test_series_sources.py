@@ -11,7 +11,7 @@ from series_samples import VALUES, bladed, hawc2
 import fowtio
 from fowtio.errors import FormatError
 from fowtio.formats.series.channels import ChannelName
-from fowtio.formats.series.record import Recording, read_record
+from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.formats.timeseries import series_problems
 from model.timeseries.measurement import Propagation, wave_spectrum
 
@@ -111,7 +111,7 @@ def test_closing_line_of_hydrodyn(tmp_path):
 @pytest.mark.parametrize("binary", [True, False])
 def test_hawc2_channels_by_number(tmp_path, binary):
     path = hawc2(tmp_path, binary).with_suffix(".dat")
-    recording = Recording(channels=(ChannelName("TwrBsMyt", "3", sign=-1),))
+    recording = RecordSetup(channels=(ChannelName("TwrBsMyt", "3", sign=-1),))
     record = read_record(path, recording, {"TwrBsMyt": "N m"})
     assert record.time.tolist() == [100.5, 101, 101.5]
     assert record.values["TwrBsMyt"].tolist() == [2000, -4000, -8000]
@@ -152,7 +152,7 @@ TIME = np.arange(0, 400, 0.25)
 
 def record_of(columns, units, time=TIME, waves=None, **settings):
     frame = pd.DataFrame({"Time (s)": time, **columns})
-    return read_record(frame, Recording(**settings), units, waves)
+    return read_record(frame, RecordSetup(**settings), units, waves)
 
 
 @pytest.mark.parametrize(

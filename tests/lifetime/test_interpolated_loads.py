@@ -13,7 +13,7 @@ from fowtio.lifetime.fatigue.verdicts import LifeCheck
 from fowtio.lifetime.gains import EDGES, HEADINGS, Gains, gains
 from fowtio.lifetime.interpolation import results, sampling
 from fowtio.lifetime.interpolation.population import table_population
-from fowtio.lifetime.interpolation.sampling import Measure, Sample
+from fowtio.lifetime.interpolation.sampling import Measure, SolvedRows
 from fowtio.lifetime.streaming import Row
 from model.environment.sea import jonswap_spectra, wave_spectrum
 from model.loads.statistics import moment_statistics
@@ -72,7 +72,7 @@ def sampled(cases, fails=lambda case: False):
     def tabulate(cases, rows):
         return SimpleNamespace(cases=[c for c, r in zip(cases, rows, strict=True) if not r.failure])
 
-    return Sample(
+    return SolvedRows(
         table_population(cases, ModelOptions()),
         lambda cases: list(map(solve, cases)),
         tabulate,

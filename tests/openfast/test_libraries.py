@@ -12,7 +12,7 @@ import numpy as np
 import pytest
 
 from fowtio.errors import ModelError, OutputError
-from fowtio.fmu.simulation.discon import Discon, installed_rosco
+from fowtio.fmu.simulation.discon import BladedController, installed_rosco
 from fowtio.formats.openfast.discon import read_parameters
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.native import named_libraries
@@ -84,9 +84,9 @@ def test_the_external_controller_of_rosco_needs_the_option(deck, library):
     with (file := deck / "DISCON.IN").open("a") as stream:
         stream.write('\n0 ! Ext_Mode\n1 ext_mode\n"libother.so" ! DLL_FileName\n')
     with pytest.raises(ModelError, match=r"libother\.so"):
-        Discon(file, library)
+        BladedController(file, library)
     announced = []
-    Discon(file, library, allowed=True, announce=announced.append)
+    BladedController(file, library, allowed=True, announce=announced.append)
     assert [n.path.name for n in announced] == [library.name, "libother.so"]
 
 
@@ -129,7 +129,7 @@ def test_the_program_of_make_openfast_is_found(tmp_path, monkeypatch):
 
 def test_the_baseline_controller_has_the_published_values(deck, library):
     """NREL/TP-500-38060, table 7-2; the tolerances cover its digits and single precision."""
-    control, rpm = Discon(deck / "DISCON.IN", library), np.pi / 30
+    control, rpm = BladedController(deck / "DISCON.IN", library), np.pi / 30
     for speed, torque in {600: 0.0, 1000: 0.0255764 * 1000**2, 1173.7: 43093.55}.items():
         assert control(0.0, 0.1, {"Generator.Speed": speed * rpm})[1] == pytest.approx(
             torque, rel=1e-5
@@ -159,7 +159,7 @@ def test_rosco_reads_an_early_file_with_its_optional_modes(deck):
 
 
 def pitches_at_overspeed(path: Path) -> None:
-    file, control = read_parameters(path), Discon(path)
+    file, control = read_parameters(path), BladedController(path)
     speed = 1.1 * file.number("PC_RefSpd")
     signals = {"Generator.Speed": speed, "Rotor.Speed": speed / file.number("WE_GearboxRatio")}
     signals |= {"Rotor.BladePitch": 0.2, "Wind.RelativeSpeed": 16.0}

@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 
 from model.aero.dynamic_inflow import DynamicInflow
-from model.rotor.time_step import Table, Wake, equivalent_wind
+from model.rotor.time_step import CoefficientTable, Wake, equivalent_wind
 
 RADIUS, STEP, WIND = 89.2, 0.05, 16.0
 # d(induced wind)/d(wind) that gives the ratio of OpenFAST's slopes of the thrust with a frozen wake
@@ -21,7 +21,7 @@ def wind_after_gust(time, gust=0.1):
     """Equivalent wind over a small gust that lasts, at given times after its start."""
     # At 1 rad/s this induction is linear in the tip-speed ratio, so two rows hold it exactly.
     values = np.repeat(induction(RADIUS / np.array([1.0, 11.0])), 2).reshape(2, 2, 1)
-    wake = Wake(2, 5.0, RADIUS, Table(1.0, 10.0, 0.0, 1.0, values))
+    wake = Wake(2, 5.0, RADIUS, CoefficientTable(1.0, 10.0, 0.0, 1.0, values))
     state, out = np.array([1.0, 0.0, *[MEAN * WIND] * 3])[:, None].copy(), []
     for _ in range(round(time[-1] / STEP) + 1):
         out.append((equivalent_wind(wake, STEP, state, np.array([WIND + gust]))[0] - WIND) / gust)
@@ -43,7 +43,7 @@ def test_gust_meets_a_frozen_wake_first_and_then_equilibrium():
 def test_heavily_loaded_wake_returns_to_equilibrium():
     """At its minimum speed in low wind, the IEA 15 MW rotor has an induction above 0.5."""
     values = np.repeat([0.0, 0.8], 2).reshape(2, 2, 1)  # 0.6 at the tip-speed ratio 15
-    wake = Wake(2, 5.0, 120.0, Table(0.0, 20.0, 0.0, 1.0, values))
+    wake = Wake(2, 5.0, 120.0, CoefficientTable(0.0, 20.0, 0.0, 1.0, values))
     state = np.array([0.5, 0.0, 2.0, 2.0, 2.0])[:, None].copy()
     found = [equivalent_wind(wake, 0.5, state, np.array([4.0]))[0] for _ in range(200)]
     assert found[-2:] == pytest.approx([4.0, 4.0], rel=1e-6)  # after 20 time constants

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 import fowtio
 from fowtio.errors import CaseError, FormatError
-from fowtio.study.form import Form, Table, Value, check_mapping, read_form
+from fowtio.study.form import Form, FormTable, Value, check_mapping, read_form
 from fowtio.study.kinds import FILE, FILES, FLAG, TEXT, WORDS, choice, number, numbers
 from fowtio.study.writing import form_text
 from validation.tools.pages import reference_page
@@ -31,7 +31,7 @@ FORM = Form(
             Value("Stations", "stations", numbers("m"), "frames", ()),
         ),
         "CREW": (
-            Table(
+            FormTable(
                 "NCrew",
                 "crew",
                 "sailors",
@@ -41,7 +41,7 @@ FORM = Form(
                     Value("Duties", "duties", WORDS, "duties", None),
                 ),
             ),
-            Table("NSails", "sails", "sails", (Value("Area", "area", number("m2")),), number()),
+            FormTable("NSails", "sails", "sails", (Value("Area", "area", number("m2")),), number()),
         ),
     },
 )

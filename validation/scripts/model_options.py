@@ -15,7 +15,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly, assemble_model
+from fowtio.analysis.assembly import OperatingPoints, assemble_model
 from fowtio.analysis.study_points import assemble_study
 from fowtio.errors import ModelError
 from fowtio.progress import log
@@ -91,7 +91,9 @@ class TowerComparison:
     fraction: float
 
 
-def compare_drag_models(assembly: Assembly, reference: Reference) -> tuple[DragComparison, ...]:
+def compare_drag_models(
+    assembly: OperatingPoints, reference: Reference
+) -> tuple[DragComparison, ...]:
     """Compare all drag models with time series in waves.
 
     Parameters
@@ -136,7 +138,9 @@ def compare_drag_models(assembly: Assembly, reference: Reference) -> tuple[DragC
     )
 
 
-def compare_tower_loads(assembly: Assembly, comparison: Validation) -> tuple[TowerComparison, ...]:
+def compare_tower_loads(
+    assembly: OperatingPoints, comparison: Validation
+) -> tuple[TowerComparison, ...]:
     """Compare two ways to the tower-base loads with a reference.
 
     The loads of the modal stiffness are C77 q7, and that times the length of the tower (source

@@ -13,7 +13,7 @@ import sys
 import numpy as np
 
 import fowtio
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.study_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import input_spectra
@@ -23,7 +23,7 @@ CHANNELS = {"PtfmSurge": "surge", "PtfmPitch": "pitch", "TTDspFA": "tower_fa1"}
 SETTLED = 200.0  # s
 
 
-def added_motion(model: Assembly, waves: np.ndarray, step: float) -> dict[str, np.ndarray]:
+def added_motion(model: OperatingPoints, waves: np.ndarray, step: float) -> dict[str, np.ndarray]:
     """Return the motions (n,) by name that the forces add in waves (n,)."""
     count, point = len(waves), model.points[0]
     omega = 2 * np.pi * np.fft.rfftfreq(count, step)

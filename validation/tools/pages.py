@@ -8,7 +8,7 @@ from importlib import import_module
 from pathlib import Path
 
 from fowtio.atomic import write_file
-from fowtio.study.form import REQUIRED, Form, Table, Value
+from fowtio.study.form import REQUIRED, Form, FormTable, Value
 from validation.tools.deck_inputs import inputs_page
 
 PAGE = Path(__file__).resolve().parents[2] / "docs" / "reference" / "study_file.md"
@@ -45,7 +45,7 @@ def reference_page(form: Form) -> str:
     items = form.items().values()
     rows = [_reference_row(i) for i in items if isinstance(i, Value)]
     parts = [_markdown(("name", "value", "default", "meaning"), rows)] if rows else []
-    for table in (i for i in items if isinstance(i, Table)):
+    for table in (i for i in items if isinstance(i, FormTable)):
         columns = _markdown(
             ("column", "value", "default", "meaning"), [_reference_row(c) for c in table.columns]
         )

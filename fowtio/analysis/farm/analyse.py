@@ -232,7 +232,7 @@ def _solve_case(farm: Farm, case: LoadCase, point: FarmPoint, settings: Settings
 
 
 @dataclass(frozen=True, eq=False)
-class _Floater:
+class _FloaterCase:
     """The fields of a `LoadCaseResult` that are known before the farm is solved."""
 
     model: Model
@@ -244,13 +244,13 @@ class _Floater:
 
 def _floaters(
     farm: Farm, case: LoadCase, point: FarmPoint, settings: Settings
-) -> Iterator[_Floater]:
+) -> Iterator[_FloaterCase]:
     """Yield each floater with its QTF and its rotor simulation, for which the others are held."""
     for floater, own in zip(farm.floaters, point.points, strict=True):
         model, turned = floater.model, floater.own_case(case)
         with prefixed(floater.name):
             (rotor,) = rotor_simulations(model, own, [turned], settings)
-        yield _Floater(model, turned, own, wave_drift(model, own, turned), rotor)
+        yield _FloaterCase(model, turned, own, wave_drift(model, own, turned), rotor)
 
 
 def _resonances(point: FarmPoint) -> tuple[np.ndarray, np.ndarray]:
@@ -269,7 +269,7 @@ def _solve(
     farm: Farm,
     case: LoadCase,
     point: FarmPoint,
-    floaters: Sequence[_Floater],
+    floaters: Sequence[_FloaterCase],
     omega: np.ndarray,
     settings: Settings,
 ) -> tuple[list[np.ndarray], list[Response], list[Response]]:

@@ -11,7 +11,7 @@ import numpy as np
 from fowtio.deck.layouts import BLADE, ELASTODYN_MAIN, TOWER
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format
-from fowtio.formats.openfast.input import InputFile, Table, gives, read_input
+from fowtio.formats.openfast.input import InputFile, InputTable, gives, read_input
 from fowtio.formats.text import find_file_or_beside, numbers
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
@@ -202,7 +202,7 @@ def _node_count(deck: InputFile, name: str) -> int:
     return deck.integer(name)
 
 
-def _check_stations(table: Table, name: str, *, distinct: bool = False) -> None:
+def _check_stations(table: InputTable, name: str, *, distinct: bool = False) -> None:
     """Raise FormatError unless the stations of distributed properties go from 0 to 1."""
     values, lines = table.numbers(name), table.numbers_of_lines
     if len(values) < 2:
@@ -219,7 +219,7 @@ def _check_stations(table: Table, name: str, *, distinct: bool = False) -> None:
         raise FormatError(table.path, lines[k], f"ascending {name}", f"{values[k]:g}")
 
 
-def _positive(table: Table, name: str) -> np.ndarray:
+def _positive(table: InputTable, name: str) -> np.ndarray:
     values = table.numbers(name)
     wrong = np.flatnonzero(values <= 0)
     if len(wrong):

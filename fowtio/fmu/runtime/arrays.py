@@ -10,7 +10,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from fowtio.errors import ModelError
-from fowtio.fmu.description import MEASURED_WIND, SEAS, WIND_MEMORY, Description, Variable
+from fowtio.fmu.description import MEASURED_WIND, SEAS, WIND_MEMORY, Description, FmuVariable
 from fowtio.fmu.runtime.rotor_arrays import grouped, rotor_arrays
 from fowtio.fmu.tables import (
     DRIFT_STEP,
@@ -85,7 +85,7 @@ def _modal(m: ModalForm) -> Mapping:
     return {name: getattr(m, name) for name in kept} | {"b": m.b.T, "initial": m.initial.T}
 
 
-def _parameters(d: Description) -> dict[str, Variable]:
+def _parameters(d: Description) -> dict[str, FmuVariable]:
     """Return the real parameters, then the integers, which the runtime stores together."""
     return {v.name: v for v in d.of_kind("parameter") + d.of_kind("integer")}
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 import numpy as np
 
-from fowtio.fmu.tables import RotorTable
+from fowtio.fmu.tables import FmuRotor
 from model.aero.dynamic_inflow import FEEDTHROUGH
 from model.reduce.ports import SENSED_BLEND
 from model.rotor.controller import ESTIMATORS, TORQUE_MODES
@@ -31,7 +31,7 @@ def grouped(group: str, arrays: Mapping) -> dict:
     return {f"{group}.{name}".removesuffix("."): values for name, values in arrays.items()}
 
 
-def rotor_arrays(r: RotorTable, columns: Sequence[str]) -> dict:
+def rotor_arrays(r: FmuRotor, columns: Sequence[str]) -> dict:
     """Return the arrays of a rotor that reads and writes some of the model's columns."""
     kept = ("radius", "pressure_area", "inertia", "gear_ratio", "torque_ratio", "efficiency")
     out = {f"rotor.{name}": getattr(r, name) for name in kept} | {
@@ -52,7 +52,7 @@ def rotor_arrays(r: RotorTable, columns: Sequence[str]) -> dict:
     return out
 
 
-def _table(r: RotorTable, values: np.ndarray) -> dict:
+def _table(r: FmuRotor, values: np.ndarray) -> dict:
     ratio, pitch = r.tip_speed_ratio, r.pitch
     return {"": values, "grid": [ratio[0], ratio[1] - ratio[0], pitch[0], pitch[1] - pitch[0]]}
 

@@ -38,7 +38,7 @@ READS = {
 PITCH, TORQUE = 45, 47  # demanded collective blade pitch and generator torque
 
 
-class Discon:
+class BladedController:
     """A controller library, called once a time step.
 
     Parameters

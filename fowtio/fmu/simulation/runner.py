@@ -14,7 +14,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError, ModelError, install_hint
-from fowtio.fmu.simulation.discon import READS, Discon
+from fowtio.fmu.simulation.discon import READS, BladedController
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.progress import log
 
@@ -117,7 +117,7 @@ class Runner:
         outputs: Sequence[str],
         start: Mapping[str, float] | None = None,
         start_time: float = 0.0,
-        controller: Discon | None = None,
+        controller: BladedController | None = None,
     ) -> np.ndarray:
         """Simulate with a new instance.
 
@@ -133,7 +133,7 @@ class Runner:
             Parameters.
         start_time : float
             [s]
-        controller : Discon, optional
+        controller : BladedController, optional
             Gives blade pitch and generator torque at every step.
 
         Returns

@@ -9,7 +9,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.fmu.simulation.discon import Discon
+from fowtio.fmu.simulation.discon import BladedController
 from fowtio.fmu.simulation.runner import Runner
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.series.read import read_timeseries
@@ -159,7 +159,9 @@ def simulate_fmu(
         names = outputs or [n for n in runner.names("output") if runner.varies(n)]
         control = None
         if controller is not None:
-            control = Discon(controller, library, allowed=allow_deck_libraries, announce=announce)
+            control = BladedController(
+                controller, library, allowed=allow_deck_libraries, announce=announce
+            )
         announce(runner.library)
         parameters = drive.start | dict(start or {})
         values = runner.run(steps, step, drive.inputs, names, parameters, controller=control)

@@ -94,7 +94,9 @@ def read_aqwa_bodies(path: str | Path, body: BodyChoice) -> tuple[list[HydroBody
     return bodies, _mass_unit(path, water["density"], water["gravity"])
 
 
-def _listing(path, body: BodyChoice) -> tuple[list[str], dict[str, float], list[_Page], list[int]]:
+def _listing(
+    path, body: BodyChoice
+) -> tuple[list[str], dict[str, float], list[_ListingPage], list[int]]:
     """Return lines, water, pages and the numbers of the chosen structures."""
     lines = [line.replace("\t", " ") for line in read_lines(path)]
     water = {name: _lis_value(path, lines, label) for name, label in _WATER.items()}
@@ -183,7 +185,7 @@ def from_lags(path, amplitude: np.ndarray, lag: np.ndarray, line) -> np.ndarray:
     return amplitude * np.exp(-1j * np.radians(lag))
 
 
-class _Page:
+class _ListingPage:
     """A page of the listing: its lines (first, last), its kind and its structure."""
 
     def __init__(self, first: int, last: int, kind: str, structure: int):
@@ -198,13 +200,13 @@ _KINDS = {
 }
 
 
-def _pages(lines) -> list[_Page]:
+def _pages(lines) -> list[_ListingPage]:
     """Return the pages of the listing that matter.
 
     A page begins with a spaced-out title between asterisks.
     """
     titles = [k for k, line in enumerate(lines) if "* * *" in line]
-    out: list[_Page] = []
+    out: list[_ListingPage] = []
     for k, last in zip(titles, [*titles, len(lines)][1:], strict=True):
         title = re.sub(r"[\s*]", "", lines[k])
         kind = next((v for text, v in _KINDS.items() if title.startswith(text)), None)
@@ -220,7 +222,7 @@ def _pages(lines) -> list[_Page]:
                 out[-1].structure, out[-1].last = int(own.group(1)), last
             continue
         structure = int(own.group(1)) if own else _later_structure(lines, k, last)
-        out.append(_Page(k + 1, last, kind, structure))
+        out.append(_ListingPage(k + 1, last, kind, structure))
     return out
 
 
@@ -265,7 +267,7 @@ def _lis_grid(path, lines, pages, structure: int) -> tuple[np.ndarray, np.ndarra
     return np.array(list(dict.fromkeys(heading))), np.array(list(omega.values()))
 
 
-def _lis_body(path, lines, own: Sequence[_Page]) -> HydroBody:
+def _lis_body(path, lines, own: Sequence[_ListingPage]) -> HydroBody:
     """Return a structure with its centre of gravity as the reference point."""
     text = "\n".join(line for page in own for line in lines[page.first : page.last])
 

@@ -13,7 +13,7 @@ _DEG = 3.141592653589793 / 180
 
 
 @dataclass(frozen=True, kw_only=True)
-class Quantity:
+class MetoceanQuantity:
     """A quantity of a metocean record.
 
     Attributes
@@ -75,7 +75,7 @@ _ANGLE = {
 
 _HEIGHT = r"( (at )?\d+ ?m?( height)?)?"
 QUANTITIES = {
-    "wind_speed": Quantity(
+    "wind_speed": MetoceanQuantity(
         patterns=(
             rf"u\d*{_HEIGHT}",
             rf"ws\d*{_HEIGHT}",
@@ -93,7 +93,7 @@ QUANTITIES = {
         high=80.0,
         what="wind speed",
     ),
-    "significant_height": Quantity(
+    "significant_height": MetoceanQuantity(
         patterns=(
             "(wave ?)?hs",
             "hm0",
@@ -111,7 +111,7 @@ QUANTITIES = {
         high=35.0,
         what="significant wave height",
     ),
-    "peak_period": Quantity(
+    "peak_period": MetoceanQuantity(
         patterns=(
             "(wave ?)?tp",
             "dpd",
@@ -128,7 +128,7 @@ QUANTITIES = {
         high=40.0,
         what="peak period",
     ),
-    "zero_crossing_period": Quantity(
+    "zero_crossing_period": MetoceanQuantity(
         patterns=(
             "(wave ?)?tz",
             "t02",
@@ -145,7 +145,7 @@ QUANTITIES = {
         high=40.0,
         what="zero-up-crossing period",
     ),
-    "wind_deviation": Quantity(
+    "wind_deviation": MetoceanQuantity(
         patterns=(
             f"(std|sigma( ?u)?){_HEIGHT}",
             f"wind ?speed ?(std|sd|sigma){_HEIGHT}",
@@ -157,7 +157,7 @@ QUANTITIES = {
         high=20.0,
         what="standard deviation of the wind speed",
     ),
-    "wind_heading": Quantity(
+    "wind_heading": MetoceanQuantity(
         patterns=(
             r"wd(ir)? ?\d*m?",
             "dd",
@@ -169,7 +169,7 @@ QUANTITIES = {
         high=4 * 180 * _DEG,
         what="wind direction",
     ),
-    "wave_heading": Quantity(
+    "wave_heading": MetoceanQuantity(
         patterns=(
             "mwd",
             "mdir",
@@ -227,14 +227,14 @@ QUANTITIES |= {
     )
 }
 QUANTITIES |= {
-    "turbulence_intensity": Quantity(
+    "turbulence_intensity": MetoceanQuantity(
         patterns=(f"(ti|turbulence( intensity)?){_HEIGHT}",),
         units={"fraction": 1.0, "%": 0.01},
         low=0.0,
         high=1.0,
         what="turbulence intensity",
     ),
-    "current_speed": Quantity(
+    "current_speed": MetoceanQuantity(
         patterns=(
             f"(surface |ocean )?cur(rent)? ?(speed|spd|velocity)?{_HEIGHT}",
             "cspd",

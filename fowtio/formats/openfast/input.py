@@ -216,7 +216,7 @@ class InputFile:
 
     def table(
         self, count: str = "", header: str = "", rows: int | None = None, columns: str = ""
-    ) -> Table:
+    ) -> InputTable:
         """Return the table below the line of `count`, or the one whose first column is `header`.
 
         Parameters
@@ -259,7 +259,7 @@ class InputFile:
 
 
 @dataclass(frozen=True)
-class Table:
+class InputTable:
     """A table of an input file: column names, rows of tokens, and the line number of each row."""
 
     path: Path
@@ -453,12 +453,14 @@ def named_value(parts: list[str]) -> tuple[list[str], str] | None:
     return None
 
 
-def _table(source: InputFile, start: int, rows: int, what: str) -> Table:
+def _table(source: InputFile, start: int, rows: int, what: str) -> InputTable:
     """Read header, units and rows of a table that begins at or below line index `start`."""
     i = start
     while i < len(source.lines) and (not source.lines[i].strip() or is_rule(source.lines[i])):
         if rows == 0 and source.lines[i].strip() and not is_comment(source.lines[i]):
-            return Table(source.path, [], [], [])  # no header between the count and the next rule
+            return InputTable(
+                source.path, [], [], []
+            )  # no header between the count and the next rule
         i += 1
     columns = source.lines[i].split() if i < len(source.lines) else []
     i += 1
@@ -482,7 +484,7 @@ def _table(source: InputFile, start: int, rows: int, what: str) -> Table:
         i += 1
     if what != "NumBlNds":  # this table ends its file, and AeroDyn ignores further rows
         _check_end(source, i, columns, rows, what)
-    return Table(source.path, columns, found, where)
+    return InputTable(source.path, columns, found, where)
 
 
 def _check_end(source: InputFile, i: int, columns: list[str], rows: int, what: str) -> None:

@@ -45,7 +45,7 @@ _ANCHOR = r"T_?a\[?#\]?|AnchTen#|AnchT#|(?:L|Line)_?#_?AnchT(?:en|ension)?"
 
 
 @dataclass(frozen=True)
-class Finding:
+class ChannelFinding:
     """A remark on the reference data.
 
     Attributes
@@ -117,7 +117,7 @@ def find_channel(
 
 def file_channels(
     series: TimeSeries, units: Mapping[str, str], given: Sequence[ChannelName] = ()
-) -> tuple[dict[str, FileChannel], list[Finding]]:
+) -> tuple[dict[str, FileChannel], list[ChannelFinding]]:
     """Find channels, which `units` gives with their SI units, and their factors to SI.
 
     Raises
@@ -131,7 +131,7 @@ def file_channels(
         if (row := find_channel(name, present, given)) is None:
             names = filter(None, (_instance(r.channel, r.name, name) for r in given))
             text = "the file has no column {!r}, which table NChan names"
-            findings += [Finding(NOTE, name, text.format(wanted)) for wanted in names]
+            findings += [ChannelFinding(NOTE, name, text.format(wanted)) for wanted in names]
             continue
         written = series.unit(row.name)
         try:
@@ -143,7 +143,7 @@ def file_channels(
         own = channel_unit(written)
         if own and own[0] and not isclose(abs(factor), own[1], rel_tol=1e-3):
             text = f"the file gives {written}, but table NChan sets the factor {factor:g} to {unit}"
-            findings.append(Finding(NOTE, row.name, text))
+            findings.append(ChannelFinding(NOTE, row.name, text))
     if problems:
         raise unit_error(series.source, problems)
     return found, findings

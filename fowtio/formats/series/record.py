@@ -18,9 +18,9 @@ from fowtio.formats.series.channels import (
     WAVE,
     WIND,
     WIND_Y,
+    ChannelFinding,
     ChannelName,
     FileChannel,
-    Finding,
     file_channels,
 )
 from fowtio.formats.series.hawc2 import HAWC2, hawc2_files
@@ -41,7 +41,7 @@ MAX_GAPS = 0.02  # of the duration; interpolating that much lowers σ by up to 1
 
 
 @dataclass(frozen=True, kw_only=True)
-class Recording:
+class RecordSetup:
     """How a reference was recorded. Times and positions are at the scale of the study.
 
     Attributes
@@ -99,7 +99,7 @@ class Record:
     values: dict[str, np.ndarray]
     origins: dict[str, FileChannel]
     names_in_file: tuple[str, ...]
-    findings: tuple[Finding, ...]
+    findings: tuple[ChannelFinding, ...]
 
     @property
     def step(self) -> float:
@@ -114,7 +114,7 @@ class Record:
 
 def read_record(
     source: SeriesSource,
-    recording: Recording,
+    recording: RecordSetup,
     units: Mapping[str, str],
     propagation: Propagation | None = None,
 ) -> Record:
@@ -181,7 +181,7 @@ def series_files(path: Path) -> list[Path]:
     )
 
 
-def _read(source: SeriesSource, recording: Recording) -> TimeSeries:
+def _read(source: SeriesSource, recording: RecordSetup) -> TimeSeries:
     from fowtio.formats.series.read import read_timeseries  # studies load without pandas and xarray
 
     row = next((c for c in recording.channels if c.channel.lower() == "time"), ChannelName("", ""))
@@ -203,12 +203,12 @@ def _inside(source: str, time: np.ndarray, window: tuple | None, setting: str) -
 
 def _not_at_rest(
     values: dict[str, np.ndarray], rest: np.ndarray, used: np.ndarray
-) -> list[Finding]:
+) -> list[ChannelFinding]:
     waves = values.get(WAVE)
     if waves is None or waves[rest].std() <= 0.25 * waves[used].std():
         return []
     text = f"the water is not still in this time: σ of the elevation is {waves[rest].std():.2g} m"
-    return [Finding(NOTE, "Zero", text)]
+    return [ChannelFinding(NOTE, "Zero", text)]
 
 
 def _at_reference_point(
@@ -235,13 +235,13 @@ def _evenly(
     return even, {name: resample(even, time, y) for name, y in values.items()}
 
 
-def _time_findings(series: TimeSeries, time: np.ndarray, names: list[str]) -> list[Finding]:
+def _time_findings(series: TimeSeries, time: np.ndarray, names: list[str]) -> list[ChannelFinding]:
     """Notes of the reader, uneven steps and gaps, in the time of the file."""
     file, steps = file_name(series.source), np.diff(time)
-    usual, out = np.median(steps), [Finding(NOTE, file, note) for note in series.notes]
+    usual, out = np.median(steps), [ChannelFinding(NOTE, file, note) for note in series.notes]
     if np.abs(steps - usual).max() >= 0.01 * usual:
         text = f"time steps of {steps.min():g} to {steps.max():g} s are resampled at {usual:g} s"
-        out.append(Finding(NOTE, file, text))
+        out.append(ChannelFinding(NOTE, file, text))
     jumps = [Gap("all channels", *time[k : k + 2]) for k in np.flatnonzero(steps > GAP * usual)]
     for name in ("all channels", *names):
         ends = [gap[1:] for gap in (*jumps, *series.gaps) if gap.channel == name]
@@ -253,5 +253,5 @@ def _time_findings(series: TimeSeries, time: np.ndarray, names: list[str]) -> li
                 f" longest is from {start[k]:g} to {end[k]:g} s of the file"
             )
             remedy = ". Choose a Window without them" if severe else ""
-            out.append(Finding(ERROR if severe else NOTE, file, text + remedy))
+            out.append(ChannelFinding(ERROR if severe else NOTE, file, text + remedy))
     return out

@@ -15,7 +15,7 @@ from fowtio.formats.format import Format, read_head, span
 from fowtio.formats.raft import RAFT_SPECTRA
 from fowtio.formats.series.channels import WAVE, FileChannel, find_channel, si_factor, unit_error
 from fowtio.formats.series.columns import Columns, first_rows, read_columns
-from fowtio.formats.series.record import Recording
+from fowtio.formats.series.record import RecordSetup
 from fowtio.formats.units import channel_unit, frequency_unit, froude_factor
 
 _ABSCISSA = re.compile(r"(wave[ _]?)?(f|freq\w*\.?|omega|period\w*)", re.IGNORECASE)
@@ -55,7 +55,7 @@ def is_frequency_table(source: str | Path | pd.DataFrame, sheet: str = "") -> bo
 
 
 def read_frequency_table(
-    source: str | Path | pd.DataFrame, recording: Recording, units: Mapping[str, str]
+    source: str | Path | pd.DataFrame, recording: RecordSetup, units: Mapping[str, str]
 ) -> FrequencyTable:
     """Read the channels that `units` gives with their SI units. A column's unit tells its kind.
 

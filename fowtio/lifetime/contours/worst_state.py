@@ -8,7 +8,7 @@ import numpy as np
 
 from fowtio.alerts import Alert, require_plausible
 from fowtio.analysis.analyse import iter_results, solve_cases
-from fowtio.analysis.assembly import Assembly, assemble_model
+from fowtio.analysis.assembly import OperatingPoints, assemble_model
 from fowtio.analysis.build import build
 from fowtio.analysis.load_case import LoadCase
 from fowtio.checks import all_alerts
@@ -125,7 +125,7 @@ def find_worst_state(
     )
 
 
-def _statistics(assembly: Assembly, channel: str) -> Statistics:
+def _statistics(assembly: OperatingPoints, channel: str) -> Statistics:
     """Return the statistics (s, 1) of one channel in the load cases of an assembly."""
     try:
         rows = {item.case: item.all_statistics.select([channel]) for item in iter_results(assembly)}

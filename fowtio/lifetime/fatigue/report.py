@@ -8,7 +8,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import ATTENTION, Verdict, has_errors, notes_of
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.lifetime.fatigue import tables
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
@@ -88,7 +88,9 @@ def _input_files(study: FatigueStudy) -> list[Path]:
 def _assumptions(study: FatigueStudy) -> list[str]:
     """Return the assumptions of `fowtio run`, followed by those of a lifetime."""
     loads = study.loads
-    assembly = Assembly(model=loads.model, settings=loads.settings, cases=loads.cases, points=())
+    assembly = OperatingPoints(
+        model=loads.model, settings=loads.settings, cases=loads.cases, points=()
+    )
     return [*assumptions(assembly), *_LIMITS]
 
 

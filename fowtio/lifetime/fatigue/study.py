@@ -10,7 +10,7 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.alerts import Alert, by_severity
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.build import build
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
@@ -84,7 +84,7 @@ class FatigueStudy(LifetimeLoads):
 
 @entry_point
 def fatigue_study(
-    case: Study | Model | Assembly,
+    case: Study | Model | OperatingPoints,
     site: Site | None = None,
     *,
     settings: FatigueSettings | None = None,
@@ -129,7 +129,9 @@ def fatigue_study(
     >>> case = fowtio.LoadCase(name="all", wind_speed=11.0, turbulence="B", sea=sea, hours=8766.0)
     >>> lifetime = fowtio.fatigue_study(fowtio.load("my_study/oc4.fowt"), states=[case])
     """
-    require_type("case", case, Study | Model | Assembly, "the result of load, build or analyse")
+    require_type(
+        "case", case, Study | Model | OperatingPoints, "the result of load, build or analyse"
+    )
     require_type("settings", settings, FatigueSettings | None, "fowtio.FatigueSettings")
     settings = settings or FatigueSettings()
     model, own_cases, numerical = _inputs(build(case) if isinstance(case, Study) else case)
@@ -208,9 +210,9 @@ def _with_section(settings: FatigueSettings, model: Model) -> FatigueSettings:
     return settings
 
 
-def _inputs(given: Model | Assembly) -> tuple[Model, Sequence[LoadCase], Settings]:
+def _inputs(given: Model | OperatingPoints) -> tuple[Model, Sequence[LoadCase], Settings]:
     """Return a model with its default load cases and settings."""
-    if isinstance(given, Assembly):
+    if isinstance(given, OperatingPoints):
         return given.model, given.cases, given.settings
     if given.source is None:
         return given, (), Settings()

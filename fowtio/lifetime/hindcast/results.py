@@ -21,7 +21,7 @@ from fowtio.lifetime.hindcast.extremes import (
 )
 from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.lifetime.interpolation.results import Interpolation, Sampler
-from fowtio.lifetime.interpolation.sampling import Measure, Measures, Sample
+from fowtio.lifetime.interpolation.sampling import Measure, Measures, SolvedRows
 from fowtio.lifetime.load_table import LoadTable, load_table
 from fowtio.progress import log, prefixed
 from model.conventions import HOURS_PER_YEAR
@@ -156,11 +156,11 @@ def _distributions(table: LoadTable, limited: list[str]) -> Measures:
     return out
 
 
-def _tails(sample: Sample, name: str, duration: float) -> Tails:
+def _tails(sample: SolvedRows, name: str, duration: float) -> Tails:
     return Tails(sample.values[f"{name} tail"].values, duration, sample.population.hours)
 
 
-def _solve_governing(sample: Sample, return_period: float, duration: float) -> None:
+def _solve_governing(sample: SolvedRows, return_period: float, duration: float) -> None:
     """Solve the rows that contribute most to the long-term extremes."""
     names = [name.removesuffix(" tail") for name in sample.values if name.endswith(" tail")]
     for _ in range(_PASSES if len(sample.rest) else 0):
@@ -171,7 +171,9 @@ def _solve_governing(sample: Sample, return_period: float, duration: float) -> N
         sample.add(rows)
 
 
-def _extreme(sample: Sample, table: LoadTable, name: str, return_period: float) -> LongTermExtreme:
+def _extreme(
+    sample: SolvedRows, table: LoadTable, name: str, return_period: float
+) -> LongTermExtreme:
     tails = _tails(sample, name, table.settings.duration)
     annual, level = tails.level(1.0), tails.level(return_period)
     often, solved = tails.contributions(level), sample.solved
@@ -219,13 +221,13 @@ def _low_contour(
         )
 
 
-def _fractions(sample: Sample, name: str) -> np.ndarray:
+def _fractions(sample: SolvedRows, name: str) -> np.ndarray:
     values, exponent, _ = sample.values[name]
     damage = sample.population.hours * values[:, sample.damage[name].argmax()] ** exponent
     return damage / damage.sum()
 
 
-def _time_above(sample: Sample, table: LoadTable, name: str, limit: float) -> TimeAbove:
+def _time_above(sample: SolvedRows, table: LoadTable, name: str, limit: float) -> TimeAbove:
     """Average over the rows that have not failed."""
     rows = np.concatenate([sample.solved, sample.rest])
     average = partial(np.average, weights=sample.population.hours[rows])

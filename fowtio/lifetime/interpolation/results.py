@@ -13,7 +13,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.checks import table_alerts
 from fowtio.lifetime.interpolation.population import Population, table_population
-from fowtio.lifetime.interpolation.sampling import FIRST_ROWS, Measure, Measures, Sample
+from fowtio.lifetime.interpolation.sampling import FIRST_ROWS, Measure, Measures, SolvedRows
 from fowtio.lifetime.load_cases import EXTRAPOLATED
 from fowtio.lifetime.load_table import LoadTable, table_of_rows
 from fowtio.lifetime.streaming import Row, Work, solve_rows
@@ -90,10 +90,10 @@ class Sampler:
         """Return the table of load cases with their rows."""
         return table_of_rows(self.model, cases, self.settings, rows)
 
-    def converged(self, rows: Population, more: Callable[[LoadTable], Measures]) -> Sample:
+    def converged(self, rows: Population, more: Callable[[LoadTable], Measures]) -> SolvedRows:
         """Return a sample with the DELs of channels and parts, and with further measures."""
         complete = not self.tolerance or len(rows) <= 2 * FIRST_ROWS
-        sample = Sample(
+        sample = SolvedRows(
             rows,
             partial(self.solve, with_gains=not complete),
             self.tabulate,
@@ -113,7 +113,7 @@ class Sampler:
             yield name, Measure(rate ** (1 / _SLOPE), _SLOPE, checked=True)
 
     def weighted(
-        self, sample: Sample, others: Sequence[LoadCase] = (), *alerts: Alert
+        self, sample: SolvedRows, others: Sequence[LoadCase] = (), *alerts: Alert
     ) -> tuple[LoadTable, Interpolation | None]:
         """Return the table of the weighted rows of a sample and of other load cases.
 
@@ -193,7 +193,7 @@ def _extremes(table: LoadTable) -> Measures:
     return {f"{name} extreme": Measure(parts[:, k]) for k, name in enumerate(found.names)}
 
 
-def _solve_extremes(sample: Sample, indices: np.ndarray, design_case: np.ndarray) -> None:
+def _solve_extremes(sample: SolvedRows, indices: np.ndarray, design_case: np.ndarray) -> None:
     """Solve rows until no other has a larger extreme, even with twice the typical error."""
     groups = [indices[design_case[indices] == name] for name in np.unique(design_case[indices])]
     margins = {n: 1 + 2 * x for n, x in sample.scatter.items() if n.endswith(" extreme")}

@@ -66,7 +66,7 @@ class _Estimate(NamedTuple):
 
 
 @dataclass(eq=False)
-class Sample:
+class SolvedRows:
     """The rows of a population that are solved so far, and the measures of all rows.
 
     Attributes

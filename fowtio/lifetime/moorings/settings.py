@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.study.form import Form, Table, entries, entry, read_table
+from fowtio.study.form import Form, FormTable, entries, entry, read_table
 from fowtio.study.kinds import TEXT, WORDS, choice, number
 from fowtio.study.load_case_table import table_rows
 from model.design.components import COMPONENTS
@@ -123,7 +123,7 @@ class MooringSettings:
 
 STRENGTH_FILE = Form(
     what="table of line strengths",
-    sections={"": (Table("lines", "rows", "lines", entries(LineSpecification), minimum=1),)},
+    sections={"": (FormTable("lines", "rows", "lines", entries(LineSpecification), minimum=1),)},
 )
 
 

@@ -11,7 +11,7 @@ import numpy as np
 
 from fowtio.alerts import ERROR, concerning
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
@@ -46,7 +46,7 @@ def encoded(values: np.ndarray, power: int = 1) -> dict[str, Any]:
     return {"shape": values.shape, "scale": _rounded(scale), "power": power, "data": text}
 
 
-def design_data(assembly: Assembly, groups: Sequence[Variations]) -> dict[str, Any]:
+def design_data(assembly: OperatingPoints, groups: Sequence[Variations]) -> dict[str, Any]:
     """Solve all slider positions of one design, and return them in SI units.
 
     A position for which `fowtio run` would report no statistics is omitted, with the reason.
@@ -88,7 +88,7 @@ def design_data(assembly: Assembly, groups: Sequence[Variations]) -> dict[str, A
 
 
 def _solvable(
-    assembly: Assembly, cases: Sequence[LoadCase], omitted: list[str]
+    assembly: OperatingPoints, cases: Sequence[LoadCase], omitted: list[str]
 ) -> Iterator[LoadCaseResult]:
     """Yield the results of load cases; those that fail are found by bisection and listed."""
     try:

@@ -13,7 +13,7 @@ import jinja2
 
 from fowtio import __version__
 from fowtio.alerts import require_plausible
-from fowtio.analysis.assembly import Assembly, as_assembly
+from fowtio.analysis.assembly import OperatingPoints, as_assembly
 from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
 from fowtio.checks import assembly_alerts
@@ -31,7 +31,10 @@ _REPORT = "report.html"  # beside which a brief page stands
 
 @entry_point
 def write_explorer(
-    models: Model | Assembly | Sequence[Model | Assembly], path: str | Path, *, brief: bool = False
+    models: Model | OperatingPoints | Sequence[Model | OperatingPoints],
+    path: str | Path,
+    *,
+    brief: bool = False,
 ) -> Path:
     """Write the explorer of one design, or of two side by side.
 
@@ -56,7 +59,7 @@ def write_explorer(
     --------
     >>> page = fowtio.write_explorer(fowtio.build("my_study/input/oc4.fst"), "explorer.html")
     """
-    models = [models] if isinstance(models, Model | Assembly) else models
+    models = [models] if isinstance(models, Model | OperatingPoints) else models
     if not 1 <= len(models) <= 2:
         raise ValueError(f"the explorer shows one design or two, not {len(models)}")
     data = _page_data([as_assembly(model) for model in models], brief)
@@ -76,7 +79,7 @@ def write_explorer(
     return Path(path)
 
 
-def _page_data(assemblies: Sequence[Assembly], brief: bool) -> dict:
+def _page_data(assemblies: Sequence[OperatingPoints], brief: bool) -> dict:
     for assembly in assemblies:
         require_plausible(assembly_alerts(assembly))
     cases = {fingerprint(replace(case, line=0)): case for a in assemblies for case in a.cases}
@@ -100,6 +103,6 @@ def _page_data(assemblies: Sequence[Assembly], brief: bool) -> dict:
     }
 
 
-def write_beside_report(model: Assembly, path: Path) -> Path:
+def write_beside_report(model: OperatingPoints, path: Path) -> Path:
     """Write the brief explorer of a study beside its report."""
     return write_explorer([model], path, brief=True)

@@ -11,7 +11,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.alerts import counted, has_errors, notes_of
-from fowtio.analysis.assembly import Assembly, OperatingPoint
+from fowtio.analysis.assembly import OperatingPoint, OperatingPoints
 from fowtio.checks import assembly_alerts, second_order_sources
 from fowtio.checks.inputs import applied_account
 from fowtio.deck.account.entries import UNKNOWN, UNREAD, Entry
@@ -40,7 +40,7 @@ class NaturalMode:
     shape: Mapping[str, float]
 
 
-def modes_document(assembly: Assembly) -> Document:
+def modes_document(assembly: OperatingPoints) -> Document:
     """Return the natural modes; the key `modes` has those of the first operating point."""
     points = [{"wind_speed": p.wind_speed, "modes": mode_data(p)} for p in assembly.points]
     note = (
@@ -73,7 +73,7 @@ def modes_document(assembly: Assembly) -> Document:
     )
 
 
-def check_document(assembly: Assembly, inputs: bool = False) -> Document:
+def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
     """Return the contents of a study, and its contributions or the state of all its `inputs`."""
     source = assembly.model.source
     units = {
@@ -134,7 +134,7 @@ def _input_lists(entries: Sequence[Entry]) -> Iterator[Bullets]:
 
 
 def _model_document(
-    assembly: Assembly, title: str, summary: Sequence[Block], data: dict
+    assembly: OperatingPoints, title: str, summary: Sequence[Block], data: dict
 ) -> Document:
     alerts = assembly_alerts(assembly)
     return Document(
@@ -147,12 +147,12 @@ def _model_document(
     )
 
 
-def study_path(assembly: Assembly) -> Path | None:
+def study_path(assembly: OperatingPoints) -> Path | None:
     """Return the study file; None for a model that was written in Python."""
     return assembly.model.source.study.path if assembly.model.source else None
 
 
-def model_contents(assembly: Assembly) -> Rows:
+def model_contents(assembly: OperatingPoints) -> Rows:
     """Return the water, hydrodynamics, mooring and degrees of freedom of a study."""
     model, hydro, system = assembly.model, assembly.model.hydro, assembly.points[0].system
     assert model.source is not None

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly, as_assembly, assemble_model, steady_case
+from fowtio.analysis.assembly import OperatingPoints, as_assembly, assemble_model, steady_case
 from fowtio.analysis.build import build
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
@@ -151,7 +151,7 @@ def campbell(model: Model | Study | str | Path, wind_speeds: Sequence[float] = (
     )
 
 
-def assembly_campbell(assembly: Assembly) -> Campbell:
+def assembly_campbell(assembly: OperatingPoints) -> Campbell:
     """Return the diagram of all operating points of an assembly."""
     points = assembly.points
     return tracked(

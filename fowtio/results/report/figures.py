@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import slug
 from fowtio.floater.coefficient_drawing import coefficient_drawing
@@ -38,7 +38,7 @@ _TOGETHER = 8  # curves in one panel; with more, a figure for every operating po
 _PERIODS = 3.0, 35.0  # s, of linear transfer functions
 
 
-def drawings(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> Iterator[Drawing]:
+def drawings(assembly: OperatingPoints, loads: Sequence[LoadCaseResult]) -> Iterator[Drawing]:
     """Give all figures of a study, one after the other."""
     tensions = _tensions(loads[0].channels.names)
     for where, transfers in _in_waves(loads):

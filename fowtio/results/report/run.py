@@ -11,7 +11,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.alerts import counted, has_errors, notes_of, plausibility
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
@@ -220,7 +220,7 @@ def _load_case_section(item: LoadCaseResult) -> Section:
     )
 
 
-def _cards(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> list[Card]:
+def _cards(assembly: OperatingPoints, loads: Sequence[LoadCaseResult]) -> list[Card]:
     """Return the key numbers: natural periods, expected maximum motions and loads."""
     first = assembly.points[0]
     where = first.label
@@ -248,7 +248,7 @@ def _cards(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> list[Card]:
     return out
 
 
-def _description(assembly: Assembly) -> Rows:
+def _description(assembly: OperatingPoints) -> Rows:
     """Return the main data of turbine, floater and site."""
     model = assembly.model
     structure, tower, hydro = model.structure, model.tower, model.hydro

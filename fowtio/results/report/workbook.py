@@ -8,7 +8,7 @@ import numpy as np
 
 from fowtio import __version__
 from fowtio.alerts import Alert
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import display_unit, squared
 from fowtio.report.table import Table, columns, joined
@@ -26,7 +26,7 @@ from fowtio.results.tables import (
 
 
 def workbook_sheets(
-    assembly: Assembly,
+    assembly: OperatingPoints,
     loads: Sequence[LoadCaseResult],
     alerts: Sequence[Alert] = (),
     *,
@@ -48,7 +48,7 @@ def workbook_sheets(
 
 
 def _first_sheets(
-    assembly: Assembly, loads: Sequence[LoadCaseResult]
+    assembly: OperatingPoints, loads: Sequence[LoadCaseResult]
 ) -> list[tuple[str, list[Table]]]:
     """Return the sheets before the plain numbers."""
     by_case = [(item.case.name, tables.statistics_table(item)) for item in loads]
@@ -68,7 +68,7 @@ def _first_sheets(
 
 
 def _last_sheets(
-    assembly: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
+    assembly: OperatingPoints, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> list[tuple[str, list[Table]]]:
     """Return the sheets after the plain numbers."""
     sheets = []
@@ -125,7 +125,7 @@ def _spectra(item: LoadCaseResult) -> Numbers:
 
 
 def _notes(
-    assembly: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
+    assembly: OperatingPoints, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> Table:
     """Return origin, load cases, assumptions and conventions."""
     names = origin(assembly.model)

@@ -17,7 +17,7 @@ from fowtio.study.case import load
 from fowtio.study.references import Reference
 from fowtio.validation.compare.report import all_tables
 from fowtio.validation.compare.results import CaseComparison, Comparison
-from fowtio.validation.compare.sources import Side, Source, read_source
+from fowtio.validation.compare.sources import ComparedSource, Side, read_source
 
 _CONDITIONS = (  # name, unit, largest relative and absolute difference without an alert
     ("wave_height", "significant wave height", "m", 0.05, 0.05),
@@ -82,7 +82,7 @@ def _references(items: Iterable[object], state: str | None) -> dict[str, Referen
     return found
 
 
-def _cases(sources: Sequence[Source], wanted: str | None) -> list[CaseComparison]:
+def _cases(sources: Sequence[ComparedSource], wanted: str | None) -> list[CaseComparison]:
     """Return the load cases that belong together."""
     named = [s for s in sources if s.named_cases]
     shared = [
@@ -124,7 +124,7 @@ def _distance(side: Side, other: Side) -> float:
     return out
 
 
-def _alerts(sources: Sequence[Source], cases: Sequence[CaseComparison]) -> list[Alert]:
+def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) -> list[Alert]:
     """Return the remarks on records, and the load cases whose sources differ in seas or winds."""
     out = [
         Alert(severity=WARNING, code="reference_data", message=f"{f.subject}: {f.text}.")

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from fowtio.alerts import Alert
 from fowtio.report.table import Table
 from fowtio.results.labelled import Plots
-from fowtio.validation.compare.sources import Side, Source
+from fowtio.validation.compare.sources import ComparedSource, Side
 from model.describe import brief_repr
 
 
@@ -42,7 +42,7 @@ class Comparison:
 
     Attributes
     ----------
-    sources : tuple of Source
+    sources : tuple of ComparedSource
         The first one is the reference of differences.
     alerts : tuple of Alert
         Where the conditions of the sources differ.
@@ -50,7 +50,7 @@ class Comparison:
         Sources, natural periods and the statistics of the main channels.
     """
 
-    sources: tuple[Source, ...]
+    sources: tuple[ComparedSource, ...]
     states: tuple[CaseComparison, ...]
     alerts: tuple[Alert, ...]
     tables: tuple[Table, ...] = ()

@@ -14,9 +14,9 @@ from fowtio.analysis.rainflow import rainflow_del
 from fowtio.errors import FormatError, ModelError
 from fowtio.files.registry import recognise
 from fowtio.formats.results import RESULTS
-from fowtio.formats.series.channels import NOTE, WAVE, WIND, Finding
+from fowtio.formats.series.channels import NOTE, WAVE, WIND, ChannelFinding
 from fowtio.formats.series.read import SERIES_FORMATS
-from fowtio.formats.series.record import MIN_SAMPLES, Record, Recording, read_record
+from fowtio.formats.series.record import MIN_SAMPLES, Record, RecordSetup, read_record
 from fowtio.formats.series.spectra import FrequencyTable, is_frequency_table, read_frequency_table
 from fowtio.progress import log, prefixed
 from fowtio.results.charts import Curves
@@ -89,7 +89,7 @@ class Side:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Source:
+class ComparedSource:
     """One of the things to compare.
 
     Attributes
@@ -112,7 +112,7 @@ class Source:
     sides: tuple[Side, ...]
     periods: Mapping[str, float] = field(default_factory=dict)
     named_cases: bool = False
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[ChannelFinding, ...] = ()
     notes: tuple[str, ...] = ()
 
     __repr__ = brief_repr
@@ -124,7 +124,7 @@ def read_source(
     *,
     discard: float | None = None,
     reference: Reference | None = None,
-) -> Source:
+) -> ComparedSource:
     """Return the results of a study or file; studies and decks are analysed.
 
     Parameters
@@ -153,11 +153,11 @@ def read_source(
         return _of_results(results.to_xarray(), label, path, "model")
     log.info(f"reading {path}")
     file = path / "results.nc" if (path / "results.nc").is_file() else path
-    recording, units = reference or Recording(), _UNITS | {WAVE: "m", WIND: "m/s"}
+    recording, units = reference or RecordSetup(), _UNITS | {WAVE: "m", WIND: "m/s"}
     if file.is_file() and is_frequency_table(file, recording.sheet):
         table = read_frequency_table(file, recording, units)
         kind = "spectra of RAFT" if table.description == "RAFT" else "spectra"
-        return Source(label=label, path=path, kind=kind, sides=(_of_spectra(table, label),))
+        return ComparedSource(label=label, path=path, kind=kind, sides=(_of_spectra(table, label),))
     if reference is None and (found := recognise(file)) not in SERIES_FORMATS:
         if found is RESULTS:
             return _of_results(found.read(file), label, path, "results of fowtio")
@@ -170,11 +170,13 @@ def read_source(
     findings = record.findings
     if recording.zero or any(recording.probe):
         text = "means are relative to Zero and phases to Probe; fowtio validate corrects for both"
-        findings += (Finding(NOTE, file.name, text),)
-    return Source(label=label, path=path, kind="time series", sides=(side,), findings=findings)
+        findings += (ChannelFinding(NOTE, file.name, text),)
+    return ComparedSource(
+        label=label, path=path, kind="time series", sides=(side,), findings=findings
+    )
 
 
-def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> Source:
+def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> ComparedSource:
     """Return the load cases of a dataset of fowtio."""
     shown = data.isel(operating_point=0).natural_frequency
     periods = {
@@ -183,7 +185,7 @@ def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> Source:
         if omega > 1e-6
     }
     sides = tuple(_of_case(data.sel(state=name), label) for name in data.state.values)
-    return Source(
+    return ComparedSource(
         label=label,
         path=path,
         kind=kind,

@@ -30,7 +30,7 @@ Values = Sequence[str | Path]
 
 
 @dataclass(frozen=True, kw_only=True)
-class Change:
+class DeckChange:
     """An input or table column that differs between two decks.
 
     Attributes
@@ -49,7 +49,7 @@ class Change:
     new: str | None
 
 
-def compare_decks(old: Path, new: Path) -> tuple[Change, ...]:
+def compare_decks(old: Path, new: Path) -> tuple[DeckChange, ...]:
     """Return the differences between two main files and the files that they name.
 
     An input that moves to another file and keeps its value is not a difference.
@@ -59,7 +59,7 @@ def compare_decks(old: Path, new: Path) -> tuple[Change, ...]:
     added = [(name.lower(), b) for _, name, a, b in found if not a]
     moved = {name for name, b in added if _same(removed.get(name, ()), b)}
     changes = (
-        Change(file=file, name=name, old=_text(a, b), new=_text(b, a))
+        DeckChange(file=file, name=name, old=_text(a, b), new=_text(b, a))
         for file, name, a, b in found
         if (a and b) or name.lower() not in moved or not _same(removed[name.lower()], a or b)
     )

@@ -19,7 +19,7 @@ from fowtio.resources import template_folder
 
 
 @dataclass(frozen=True)
-class Controller:
+class ControllerChoice:
     """A Bladed-style library, and its input file if that has ROSCO's format."""
 
     library: NativeLibrary
@@ -41,7 +41,7 @@ def deck_library(servodyn: ServoDyn) -> Path | None:
 
 def choose_controller(
     deck: Deck, servodyn: ServoDyn, given: Path | None, allowed: bool, folder: Path
-) -> Controller:
+) -> ControllerChoice:
     """Return the library that the user gave, else the deck's, else a replacement for it.
 
     The replacement is the installed ROSCO, or the published baseline controller of the NREL 5 MW
@@ -57,9 +57,9 @@ def choose_controller(
     if given is None and own is not None and own != installed_rosco():
         library = NativeLibrary(own, f"DLL_FileName in {servodyn.path.name}")
         require_permission([library], allowed)
-        return Controller(library, parameters)
+        return ControllerChoice(library, parameters)
     if given is not None or own is not None or parameters is not None:
-        return Controller(given_or_rosco(given), parameters)
+        return ControllerChoice(given_or_rosco(given), parameters)
     source = read_input(servodyn.path)
     name = source.text("DLL_FileName")
     if not deck.has_controller:
@@ -68,7 +68,7 @@ def choose_controller(
             "or was built for another system, and it is not ROSCO; name its library with --library"
         )
     origin = "NREL 5 MW baseline controller, compiled from fowtio's source"
-    return Controller(NativeLibrary(compile_baseline(name, folder), origin), None)
+    return ControllerChoice(NativeLibrary(compile_baseline(name, folder), origin), None)
 
 
 def compile_baseline(name: str, folder: Path) -> Path:

@@ -13,7 +13,7 @@ from pathlib import Path
 from fowtio.atomic import inside, write_file
 from fowtio.deck.layouts import with_distinct_names
 from fowtio.formats.openfast.edit import moved, set_table, set_values
-from fowtio.formats.openfast.input import InputFile, Table, input_of_lines
+from fowtio.formats.openfast.input import InputFile, InputTable, input_of_lines
 from fowtio.resources import case_folder
 
 FORMS = case_folder("oc4_deepcwind") / "input"
@@ -82,7 +82,7 @@ def filled(text: str, source: InputFile, values: Mapping[str, str] | None = None
     return set_values("\n".join([first, title, *lines]), taken | dict(values or {}))
 
 
-def with_rows(text: str, count: str, table: Table, columns: Sequence[str] = ()) -> str:
+def with_rows(text: str, count: str, table: InputTable, columns: Sequence[str] = ()) -> str:
     """Return a form with the rows of a table below `count`, in the form's or the given columns."""
     lines = text.split("\n")
     at = input_of_lines(Path(), lines).line(count)
@@ -92,7 +92,7 @@ def with_rows(text: str, count: str, table: Table, columns: Sequence[str] = ()) 
     return set_table("\n".join(lines), count, rows)
 
 
-def row_text(columns: Sequence[str], table: Table, row: Sequence[str]) -> str:
+def row_text(columns: Sequence[str], table: InputTable, row: Sequence[str]) -> str:
     """Return a table row in other columns; a new column gets its neutral value."""
     known = {current_name(n).lower(): v for n, v in zip(table.columns, row, strict=False)}
     neutral = {n: "1" if _NEW_COLUMNS.fullmatch(n) else "0" for n in columns} | _NEW_TOWER_COLUMNS

@@ -32,7 +32,7 @@ from fowtio.formats.openfast.edit import moved, set_channels, set_values
 from fowtio.formats.openfast.input import InputFile, read_input, unquote
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.text import find_file
-from fowtio.validation.openfast.controller import Controller
+from fowtio.validation.openfast.controller import ControllerChoice
 from fowtio.validation.openfast.forms import FORMS
 from fowtio.validation.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
 from fowtio.validation.openfast.turbsim import turbsim_input
@@ -154,7 +154,7 @@ def write_input(
     point: OperatingPoint,
     pitch: float,
     folder: Path,
-    controller: Controller | None,
+    controller: ControllerChoice | None,
 ) -> None:
     """Write the input files of a run.
 
@@ -166,7 +166,7 @@ def write_input(
         Blade pitch without a controller [rad].
     folder : Path
         Receives the main file `MAIN` and the changed files beside it.
-    controller : Controller or None
+    controller : ControllerChoice or None
         None if the run loads no library.
 
     Raises

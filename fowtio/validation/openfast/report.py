@@ -14,7 +14,7 @@ from fowtio.progress import log
 from fowtio.report.document import Block, Bullets, Cover, Document, Rows, Section, Verbatim
 from fowtio.report.table import Table, table_of
 from fowtio.study.case import Study
-from fowtio.validation.openfast.changes import Change, compare_decks
+from fowtio.validation.openfast.changes import DeckChange, compare_decks
 from fowtio.validation.openfast.input_files import MAIN, WIND, Run
 from fowtio.validation.openfast.missing import missing_files
 from fowtio.validation.openfast.runs import (
@@ -46,7 +46,7 @@ class InputSummary:
         By scope: the conversion, all runs, or the name of one run.
     """
 
-    changes: dict[str, Sequence[Change]]
+    changes: dict[str, Sequence[DeckChange]]
     libraries: tuple[NativeLibrary, ...]
     alerts: tuple[Alert, ...]
 
@@ -62,7 +62,7 @@ def summarise(study: Study, runs: Sequence[Run], folder: Path) -> InputSummary:
     )
 
 
-def deck_changes(deck: Path, base: Path, mains: dict[str, Path]) -> dict[str, Sequence[Change]]:
+def deck_changes(deck: Path, base: Path, mains: dict[str, Path]) -> dict[str, Sequence[DeckChange]]:
     """Return by scope the changes from a deck to its conversion `base` and on to named runs."""
     own = {name: compare_decks(base, main) for name, main in mains.items()}
     common = [c for c in next(iter(own.values())) if all(c in found for found in own.values())]
@@ -201,7 +201,7 @@ def _libraries(summary: InputSummary) -> list[str]:
     return [str(library) for library in summary.libraries] or ["none"]
 
 
-def changes_by_file(changes: Sequence[Change]) -> Iterator[tuple[str, str]]:
+def changes_by_file(changes: Sequence[DeckChange]) -> Iterator[tuple[str, str]]:
     """Yield the kind of change and the text for each file, changed values first."""
     for kind, text in {
         "changed": lambda c: None not in (c.old, c.new) and f"{c.name} {c.old} → {c.new}",
@@ -213,7 +213,7 @@ def changes_by_file(changes: Sequence[Change]) -> Iterator[tuple[str, str]]:
                 yield kind, f"{file}: {'; '.join(texts)}"
 
 
-def _table(title: str, changes: Sequence[Change]) -> Table:
+def _table(title: str, changes: Sequence[DeckChange]) -> Table:
     cells = {"File": lambda c: c.file, "Input": lambda c: c.name}
     cells |= {"Before": lambda c: c.old, "After": lambda c: c.new}
     return table_of("deck_changes", title, changes, cells)

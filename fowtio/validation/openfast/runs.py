@@ -14,7 +14,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly, OperatingPoint, assemble_model, named_case
+from fowtio.analysis.assembly import OperatingPoint, OperatingPoints, assemble_model, named_case
 from fowtio.analysis.build import build
 from fowtio.analysis.load_case import SAME_SPEED, LoadCase
 from fowtio.analysis.model import ALL_DOFS
@@ -36,7 +36,7 @@ from fowtio.study.case import STUDY_FILE, Study
 from fowtio.study.references import Reference
 from fowtio.study.source import Source
 from fowtio.study.writing import form_text
-from fowtio.validation.openfast.controller import Controller, choose_controller, deck_library
+from fowtio.validation.openfast.controller import ControllerChoice, choose_controller, deck_library
 from fowtio.validation.openfast.deck_values import deck_values
 from fowtio.validation.openfast.input_files import (
     MAIN,
@@ -149,7 +149,9 @@ def in_version_5(deck: Deck, folder: Path, *, wind: bool) -> Deck:
     return read_deck(write_version_5(deck, work_folder(folder, "deck")))
 
 
-def _planned(assembly: Assembly, source: Source, case: LoadCase, seed: int, plan: Plan) -> Run:
+def _planned(
+    assembly: OperatingPoints, source: Source, case: LoadCase, seed: int, plan: Plan
+) -> Run:
     """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
     assert source.deck is not None
     deck, own = source.deck, not source.study.states
@@ -192,7 +194,7 @@ def _rotor_switches(
 
 
 def _write_run(
-    run: Run, assembly: Assembly, source: Source, deck: Deck, folder: Path, plan: Plan
+    run: Run, assembly: OperatingPoints, source: Source, deck: Deck, folder: Path, plan: Plan
 ) -> Run:
     """Write the input of a run, unless it has a record; return it with its deck and libraries."""
     assert source.deck is not None
@@ -212,7 +214,7 @@ def _write_run(
     return replace(run, deck=deck.path, libraries=libraries)
 
 
-def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> Controller | None:
+def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> ControllerChoice | None:
     """Return the library of a run; active structural control alone uses one only if it exists."""
     if deck.servodyn is None:
         return None
@@ -225,7 +227,7 @@ def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> Contro
 
 
 def _libraries(
-    run_folder: Path, controller: Controller | None, allowed: bool
+    run_folder: Path, controller: ControllerChoice | None, allowed: bool
 ) -> tuple[NativeLibrary, ...]:
     """Return the libraries that the written input names; all but the controller need consent."""
     chosen = [controller.library] if controller else []
@@ -402,7 +404,9 @@ def _reason(log: str) -> str:
     return "\n".join(lines[max(last - 6, 0) : last])
 
 
-def _note_short_records(assembly: Assembly, cases: Sequence[LoadCase], duration: float) -> None:
+def _note_short_records(
+    assembly: OperatingPoints, cases: Sequence[LoadCase], duration: float
+) -> None:
     """Warn before the runs if their records are too short for the slowest motion."""
     points = [assembly.point_of(case) for case in cases]
     slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
@@ -415,7 +419,7 @@ def _note_short_records(assembly: Assembly, cases: Sequence[LoadCase], duration:
 
 
 def _with_references(
-    study: Study, assembly: Assembly, runs: Sequence[Run], folder: Path, transient: float
+    study: Study, assembly: OperatingPoints, runs: Sequence[Run], folder: Path, transient: float
 ) -> Study:
     """Return a study with the records as references, by the tolerances that it gives already."""
     given = {r.state: r for r in study.references}

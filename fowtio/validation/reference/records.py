@@ -14,7 +14,15 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
-from fowtio.formats.series.channels import NOTE, THRUST, WAVE, WIND, WIND_Y, FileChannel, Finding
+from fowtio.formats.series.channels import (
+    NOTE,
+    THRUST,
+    WAVE,
+    WIND,
+    WIND_Y,
+    ChannelFinding,
+    FileChannel,
+)
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.record import (
     MEAN_REMOVED,
@@ -78,7 +86,7 @@ class Records:
         Channels of the model that the files do not have.
     at_rest : tuple of Constant
         Channels that hardly vary.
-    findings : tuple of Finding
+    findings : tuple of ChannelFinding
         Remarks on files, time axes and units.
     """
 
@@ -100,7 +108,7 @@ class Records:
     unmatched: tuple[str, ...]
     missing: tuple[str, ...]
     at_rest: tuple[Constant, ...]
-    findings: tuple[Finding, ...]
+    findings: tuple[ChannelFinding, ...]
 
     @property
     def duration(self) -> float:
@@ -141,7 +149,7 @@ def reference_records(
     FormatError, ModelError
         The records cannot be read or are too short, or no channel of the model varies in them.
     """
-    units, findings = comparable_channels(result), list[Finding]()
+    units, findings = comparable_channels(result), list[ChannelFinding]()
     wanted, waves = units | ROTOR | _INPUTS, _propagation(reference, result, findings)
     sources = reference.files if sources is None else sources
     if not sources:
@@ -247,7 +255,7 @@ def _check_scale(
 
 
 def _along_wind(
-    data: dict[str, list[np.ndarray]], heading: float, findings: list[Finding]
+    data: dict[str, list[np.ndarray]], heading: float, findings: list[ChannelFinding]
 ) -> list[np.ndarray] | None:
     """The longitudinal wind speed from its components in the global frame."""
     cos, sin = np.cos(heading), np.sin(heading)
@@ -258,19 +266,19 @@ def _along_wind(
     if abs(sin) < 0.18:  # within 10°, lateral turbulence adds at most 1 % to σ
         return [x / cos for x in data[WIND]]
     text = f"at WindDir = {np.degrees(heading):g}° the hub wind is not used without {WIND_Y}"
-    findings.append(Finding(NOTE, WIND, text))
+    findings.append(ChannelFinding(NOTE, WIND, text))
     return None
 
 
 def _propagation(
-    reference: Reference, result: LoadCaseResult, findings: list[Finding]
+    reference: Reference, result: LoadCaseResult, findings: list[ChannelFinding]
 ) -> Propagation | None:
     headings, hydro = result.response.excitation.heading, result.point.system.hydro
     if len(headings) == 1:
         return Propagation(float(headings[0]), hydro.depth, hydro.gravity)
     if any(reference.probe):
         text = "the elevation of a sea with several headings cannot be transferred to the origin"
-        findings.append(Finding(NOTE, "Probe", text))
+        findings.append(ChannelFinding(NOTE, "Probe", text))
     return None
 
 
@@ -287,25 +295,25 @@ def _datum(reference: Reference, result: LoadCaseResult) -> dict[str, float]:
     return {name: float(mean) for name, mean in means if name not in NEVER_ZEROED}
 
 
-def _common_step(each: Sequence[Record], findings: list[Finding]) -> float:
+def _common_step(each: Sequence[Record], findings: list[ChannelFinding]) -> float:
     steps = [record.step for record in each]
     if max(steps) > 1.001 * min(steps):
         text = (
             f"records with steps of {min(steps):g} to {max(steps):g} s are resampled at the longest"
         )
-        findings.append(Finding(NOTE, "time step", text))
+        findings.append(ChannelFinding(NOTE, "time step", text))
     return max(steps)
 
 
 def _check_start(
-    each: Sequence[Record], start: int, reference: Reference, findings: list[Finding]
+    each: Sequence[Record], start: int, reference: Reference, findings: list[ChannelFinding]
 ) -> None:
     """Note records that do not begin at zero; refuse those that end with the transient."""
     first = sorted({round(float(r.time[0]), 3) for r in each})
     if first != [0.0] and reference.window is None and reference.discard:
         times = ", ".join(f"{t:g}" for t in first)
         text = f"the records begin at {times} s; Discard is counted from there"
-        findings.append(Finding(NOTE, "time axis", text))
+        findings.append(ChannelFinding(NOTE, "time axis", text))
     shortest = min(each, key=lambda record: len(record.time))
     if len(shortest.time) - start < MIN_SAMPLES:
         raise ModelError(
@@ -316,7 +324,7 @@ def _check_start(
 
 
 def _in_all(
-    each: Sequence[Record], names: Iterable[str], findings: list[Finding]
+    each: Sequence[Record], names: Iterable[str], findings: list[ChannelFinding]
 ) -> dict[str, list[np.ndarray]]:
     """Return the channels that all records have, and note those that only some have."""
     data = {}
@@ -327,7 +335,7 @@ def _in_all(
         elif len(without) < len(each):
             files = ", ".join(without)
             text = f"channel missing in {files}, present in the other records; it is not compared"
-            findings.append(Finding(NOTE, name, text))
+            findings.append(ChannelFinding(NOTE, name, text))
     return data
 
 

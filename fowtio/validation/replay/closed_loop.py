@@ -21,7 +21,7 @@ from model import fourier
 from model.dynamics.excitation import Excitation
 from model.loads.channels import ROTOR_CHANNELS
 from model.rotor.closed_loop import RotorInWind
-from model.rotor.records import Records as RotorRecords
+from model.rotor.records import RandomRecords
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.system.assemble import Modes
 from model.system.closed_loop import PASS_TOLERANCE, ClosedLoopSolution, solve_closed_loop
@@ -73,7 +73,7 @@ def respond_in_operation(
 
 def inputs_of_records(
     model: TransferModel, records: Records, wind: RotorWind
-) -> list[tuple[RotorInWind, RotorRecords]]:
+) -> list[tuple[RotorInWind, RandomRecords]]:
     """Return waves and wind of records as a simulation of the rotor takes them."""
     harmonics = _harmonics(model, records)
     rotor = model.point.rotor_in_wind
@@ -128,7 +128,7 @@ class _Harmonics:
         steps = np.arange(self.total) * (self.count / self.total)
         return np.interp(steps, np.arange(self.count), values)
 
-    def inputs(self, waves: np.ndarray, wind: np.ndarray, model: TransferModel) -> RotorRecords:
+    def inputs(self, waves: np.ndarray, wind: np.ndarray, model: TransferModel) -> RandomRecords:
         """Return waves and wind (t,) of a record for the simulation.
 
         A record does not say where its waves come from: in a sea of several headings they are
@@ -139,7 +139,7 @@ class _Harmonics:
             fraction = np.stack([np.interp(self.hertz, model.frequency, s) for s in model.waves])
             fraction = np.sqrt(fraction / np.maximum(fraction.sum(axis=0), 1e-300))
             elevation = fraction * _random_phases(model, fraction.shape) * elevation
-        return RotorRecords(
+        return RandomRecords(
             step=self.total * self.step / self.count,
             count=self.count,
             waves=elevation[..., None],
@@ -166,7 +166,7 @@ def _random_phases(model: TransferModel, shape: tuple[int, ...], stream: int = 0
     return fourier.random_phasors(np.random.default_rng(seed), shape)
 
 
-def _solve(model: TransferModel, wind: RotorInWind, inputs: RotorRecords) -> ClosedLoopSolution:
+def _solve(model: TransferModel, wind: RotorInWind, inputs: RandomRecords) -> ClosedLoopSolution:
     """Solve rotor and floater in the waves and wind of one record."""
     result, point = model.prediction, model.point
     spectra = _spectra_of(inputs, result.response.excitation)
@@ -186,7 +186,7 @@ def _solve(model: TransferModel, wind: RotorInWind, inputs: RotorRecords) -> Clo
     return replace(found, response=solve_with(found.rotor))
 
 
-def _spectra_of(record: RotorRecords, expected: Excitation) -> Excitation:
+def _spectra_of(record: RandomRecords, expected: Excitation) -> Excitation:
     """Return the spectra of a load case with those of a record's waves and wind."""
 
     def smooth(amplitudes: np.ndarray) -> np.ndarray:
@@ -201,7 +201,7 @@ def _spectra_of(record: RotorRecords, expected: Excitation) -> Excitation:
 def _in_record(
     model: TransferModel,
     found: ClosedLoopSolution,
-    inputs: RotorRecords,
+    inputs: RandomRecords,
     record: Records,
     harmonics: _Harmonics,
 ) -> OperationInRecord:
@@ -241,7 +241,7 @@ def _mean(model: TransferModel, found: ClosedLoopSolution) -> np.ndarray:
 
 
 def _driven_parts(
-    model: TransferModel, motion: np.ndarray, inputs: RotorRecords, hertz: np.ndarray
+    model: TransferModel, motion: np.ndarray, inputs: RandomRecords, hertz: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return Fourier amplitudes (f, c) of the channels that follow the waves, and the wind.
 

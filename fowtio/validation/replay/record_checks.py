@@ -7,7 +7,7 @@ from collections.abc import Sequence
 import numpy as np
 from scipy.integrate import trapezoid
 
-from fowtio.formats.series.channels import ERROR, WAVE, Finding
+from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
 from fowtio.formats.series.record import file_name
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import TransferModel
@@ -40,7 +40,7 @@ BETTER = 0.03  # gain in agreement from which a shift counts
 
 def check_records(
     model: TransferModel, records: Records, small: set[tuple[str, str]]
-) -> tuple[Finding, ...]:
+) -> tuple[ChannelFinding, ...]:
     """Check records against the response to waves that the model of their load case has."""
     findings = _repeated(records)
     if np.any(model.waves):
@@ -55,11 +55,11 @@ def check_records(
     return tuple(dict.fromkeys(findings))
 
 
-def _repeated(records: Records) -> list[Finding]:
+def _repeated(records: Records) -> list[ChannelFinding]:
     """Records with the waves of an earlier one."""
     names = [file_name(f) for f in records.files]
     return [
-        Finding(ERROR, names[i], f"the same waves as {names[j]}: not an independent record")
+        ChannelFinding(ERROR, names[i], f"the same waves as {names[j]}: not an independent record")
         for i, a in enumerate(records.waves)
         for j, b in enumerate(records.waves[:i])
         if np.ptp(a) > 0 and np.array_equal(a, b)
@@ -68,7 +68,7 @@ def _repeated(records: Records) -> list[Finding]:
 
 def check_constant(
     predicted: Statistics, records: Records, small: set[tuple[str, str]]
-) -> tuple[Finding, ...]:
+) -> tuple[ChannelFinding, ...]:
     """Return an error for each channel that is constant in the reference but not in the model."""
     out = []
     for name, _, std, _ in records.at_rest:  # a controller may hold pitch or torque for an hour
@@ -76,11 +76,13 @@ def check_constant(
         if (name, "std") not in small and expected > 2 * std and name not in ROTOR_CHANNELS:
             reason = _factor(std / expected, 0.3)
             text = f"σ is {std:.3g} {unit} in the reference but {expected:.3g} {unit} in the model"
-            out.append(Finding(ERROR, name, f"{text}: {reason or 'is the sensor or DOF active?'}"))
+            out.append(
+                ChannelFinding(ERROR, name, f"{text}: {reason or 'is the sensor or DOF active?'}")
+            )
     return tuple(out)
 
 
-def _sea(model: TransferModel, records: Records) -> list[Finding]:
+def _sea(model: TransferModel, records: Records) -> list[ChannelFinding]:
     """Waves whose height or period is not that of the load case."""
     hertz, spectrum = model.frequency, model.waves.sum(axis=0)
     waves = records.cut(records.waves)
@@ -95,7 +97,7 @@ def _sea(model: TransferModel, records: Records) -> list[Finding]:
             f"the wave height differs: 4σ is {4 * np.sqrt(variance):.3g} m in the reference, "
             f"{4 * np.sqrt(expected):.3g} m in the load case"
         )
-        out.append(Finding(ERROR, WAVE, text))
+        out.append(ChannelFinding(ERROR, WAVE, text))
     recorded = estimate(
         waves,
         [w[:, None] for w in waves],
@@ -111,11 +113,13 @@ def _sea(model: TransferModel, records: Records) -> list[Finding]:
             f"the wave period differs: the mean frequency is {record:.4g} Hz in the reference, "
             f"{state:.4g} Hz in the load case"
         )
-        out.append(Finding(ERROR, WAVE, text))
+        out.append(ChannelFinding(ERROR, WAVE, text))
     return out
 
 
-def _agreement(model: TransferModel, records: Records, by_waves: Sequence[str]) -> list[Finding]:
+def _agreement(
+    model: TransferModel, records: Records, by_waves: Sequence[str]
+) -> list[ChannelFinding]:
     """Shifted time axes, other wave channels, wrong signs and units, by the response to the waves.
 
     by_waves are the channels whose size the waves determine.
@@ -135,7 +139,7 @@ def _agreement(model: TransferModel, records: Records, by_waves: Sequence[str]) 
     )
     if np.all(score < -0.5):
         text = "wrong sign: every channel is reversed; the wave elevation has the other sign"
-        return [*out, Finding(ERROR, WAVE, text)]
+        return [*out, ChannelFinding(ERROR, WAVE, text)]
     for k, name in enumerate(records.names):
         if fraction[k] <= 0.3 or name not in by_waves:
             continue
@@ -144,10 +148,10 @@ def _agreement(model: TransferModel, records: Records, by_waves: Sequence[str]) 
             out.append(_wrong_sign(name, reversed_in, len(usable), score[k]))
         elif score[k] < 0.5:
             text = f"its phase to the waves differs from the model's (correlation {score[k]:.2f})"
-            out.append(Finding(DOUBT, name, text))
+            out.append(ChannelFinding(DOUBT, name, text))
         out += _size(name, float(size[k]))
         out += [
-            Finding(
+            ChannelFinding(
                 ERROR, name, f"in {f} {a.size[k] / size[k]:.3g} times the size of the other records"
             )
             for f, a in usable.items()
@@ -156,22 +160,22 @@ def _agreement(model: TransferModel, records: Records, by_waves: Sequence[str]) 
     return out
 
 
-def _wrong_sign(name: str, files: list[str], records: int, score: float) -> Finding:
+def _wrong_sign(name: str, files: list[str], records: int, score: float) -> ChannelFinding:
     """A channel with the wrong sign in some records, or in all."""
     if len(files) < records:
-        return Finding(ERROR, name, f"wrong sign in {', '.join(files)} alone")
+        return ChannelFinding(ERROR, name, f"wrong sign in {', '.join(files)} alone")
     text = f"wrong sign: its response to the waves is reversed (correlation {score:.2f})"
-    return Finding(ERROR, name, text)
+    return ChannelFinding(ERROR, name, text)
 
 
-def _size(name: str, ratio: float) -> list[Finding]:
+def _size(name: str, ratio: float) -> list[ChannelFinding]:
     """A channel whose size over the model's points to another unit or quantity."""
     if 0.55 < ratio < 1.8:
         return []
     reason = _factor(ratio, 0.15)
     text = f"{ratio:.3g} times the model's response to waves"
     text += f": {reason}" if reason else "; is it the same quantity?"
-    return [Finding(ERROR if reason else DOUBT, name, text)]
+    return [ChannelFinding(ERROR if reason else DOUBT, name, text)]
 
 
 def _factor(ratio: float, tolerance: float) -> str:
@@ -233,7 +237,7 @@ class _Alignment:
         self.score = (product * np.exp(1j * turn)[:, None]).sum(axis=0).real
         self.belongs = self.fraction.max() > 0.35 and np.abs(self.score).max() > 0.5
 
-    def finding(self, file: str) -> Finding | None:
+    def finding(self, file: str) -> ChannelFinding | None:
         """The finding on waves and time axis of the record, None without any."""
         if not self.belongs:
             text = (
@@ -255,7 +259,7 @@ class _Alignment:
             )
         else:
             return None
-        return Finding(ERROR, file, text)
+        return ChannelFinding(ERROR, file, text)
 
 
 def _best(product: np.ndarray, rate: np.ndarray, values: np.ndarray) -> tuple[float, float]:

@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import Assembly, OperatingPoint
+from fowtio.analysis.assembly import OperatingPoint, OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.validation.reference.records import time_scale
 from model.dynamics.dofs import unit_platform_forces
@@ -272,7 +272,9 @@ def transfer_model(
 def solve_again(result: LoadCaseResult, **changes: Any) -> LoadCaseResult:
     """Solve a load case at the same operating point with changed `Settings`."""
     settings, cases = replace(result.settings, **changes), (result.case,)
-    assembly = Assembly(model=result.model, settings=settings, cases=cases, points=(result.point,))
+    assembly = OperatingPoints(
+        model=result.model, settings=settings, cases=cases, points=(result.point,)
+    )
     return solve_cases(assembly)[0]
 
 

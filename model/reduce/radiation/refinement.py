@@ -126,7 +126,7 @@ def refine_radiation(
 
 
 @dataclass(frozen=True, eq=False)
-class _Errors:
+class _ResponseErrors:
     """Errors relative to their limits.
 
     Those of responses (n, 2 r) have real parts first. Those of pairs (k, p) are at the data.
@@ -150,7 +150,7 @@ class _Solution:
     problem: _Refinement
     z: NDArray
     equations: tuple[NDArray, NDArray]
-    errors: _Errors
+    errors: _ResponseErrors
     weights: tuple[NDArray, NDArray]
 
     def relaxed(self) -> _Solution:
@@ -233,12 +233,12 @@ class _Refinement:
         count, responses = self.responses.inverse_size.shape
         return np.ones((count, 2 * responses)), np.ones((self.known.nodes.sum(), len(self.i)))
 
-    def errors(self, z: NDArray) -> _Errors:
+    def errors(self, z: NDArray) -> _ResponseErrors:
         """Return the errors of responses and pairs."""
         slope, change = self.response_change(z)
         response = np.einsum("nrp,np->nr", slope, change) / _RESPONSE_LIMIT
         parts = np.concatenate([response.real, PHASE_WEIGHT * response.imag], axis=1)
-        return _Errors(np.abs(parts), self._pair_errors(z) / (self.peak * self.limit))
+        return _ResponseErrors(np.abs(parts), self._pair_errors(z) / (self.peak * self.limit))
 
     def _pair_errors(self, z: NDArray) -> NDArray:
         return (np.abs(self._memory(z, self.at_data) - self.k) * self.trust)[self.known.nodes]

@@ -12,9 +12,9 @@ from fowtio.atomic import atomic_file, write_file
 from fowtio.errors import ModelError
 from fowtio.fmu.simulation.discon import given_or_rosco
 from fowtio.formats.openfast.edit import set_values
-from fowtio.formats.series.record import Recording, read_record
+from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.progress import log
-from fowtio.validation.openfast.controller import Controller
+from fowtio.validation.openfast.controller import ControllerChoice
 from fowtio.validation.openfast.runs import run_program
 from validation.tools.differential.variants import Variant, fingerprint, write_deck
 
@@ -79,11 +79,13 @@ def simulate(main: Path, program: Path) -> np.ndarray:
     """Run a deck of `write_deck` and return the QUANTITIES; those without output are zero."""
     folder = main.parent
     if (servodyn := folder / "ServoDyn.dat").exists():
-        library = Controller(given_or_rosco(None), folder / "DISCON.IN").servodyn_values(folder)
+        library = ControllerChoice(given_or_rosco(None), folder / "DISCON.IN").servodyn_values(
+            folder
+        )
         write_file(servodyn, set_values(servodyn.read_text(encoding="utf-8"), library))
     if error := run_program(program, main.name, folder):
         raise ModelError(error)
-    record = read_record(main.with_suffix(".outb"), Recording(), CHANNELS)
+    record = read_record(main.with_suffix(".outb"), RecordSetup(), CHANNELS)
     rows = [record.values.get(name, 0 * record.time) for name in CHANNELS]
     data = np.array(rows)[:, 1:]  # the ends of the record are one period apart
     if not np.isfinite(data).all():
