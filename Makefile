@@ -12,11 +12,14 @@ ACCEPTED = $(if $(filter 1,$(ACCEPT)),--accept)
 CONDA ?= $(shell command -v micromamba || command -v mamba || command -v conda)
 OPENFAST_VERSION = 5.0.0
 ROSCO_VERSION = 2.10.6
+# By default glibc returns large arrays to the system, and the tests spend a tenth of their time on page faults.
+KEEP_MEMORY = MALLOC_MMAP_THRESHOLD_=33554432 MALLOC_TRIM_THRESHOLD_=1073741824
+PYTEST = PATH="$(abspath $(BIN)):$$PATH" $(KEEP_MEMORY) $(BIN)/pytest -n 2 --dist worksteal
 
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
 unexport PYTHONDONTWRITEBYTECODE  # dependencies are compiled when they are first used; most never are
 
-.PHONY: demo test openfast scorecard references differential lock oldest docs bench release clean
+.PHONY: demo test openfast openfast-programs scorecard references differential lock oldest docs bench release clean
 
 $(VENV)/.installed: pyproject.toml requirements.lock
 	@test -x $(BIN)/pip || $(PYTHON) -m venv $(VENV)
@@ -45,7 +48,7 @@ test: $(VENV)/.tested
 	$(BIN)/lint-imports
 	$(BIN)/mypy
 	$(BIN)/mkdocs build --quiet
-	PATH="$(abspath $(BIN)):$$PATH" $(BIN)/pytest -n 2 $(PYTEST_OPTIONS)
+	$(PYTEST) $(PYTEST_OPTIONS)
 
 $(VENV)/openfast/.version-$(OPENFAST_VERSION): | $(VENV)/.installed
 	$(if $(CONDA),,$(error OpenFAST is installed from conda-forge, but none of micromamba, mamba and \
@@ -55,8 +58,10 @@ $(VENV)/openfast/.version-$(OPENFAST_VERSION): | $(VENV)/.installed
 	    --channel conda-forge openfast=$(OPENFAST_VERSION)
 	@touch $@
 
+openfast-programs: $(VENV)/openfast/.version-$(OPENFAST_VERSION)
+
 # Only the controller library of ROSCO is used, so the dependencies of its toolbox are left out.
-openfast: $(VENV)/openfast/.version-$(OPENFAST_VERSION)
+openfast: openfast-programs
 	@ln -sf ../openfast/bin/openfast ../openfast/bin/turbsim $(BIN)
 	@$(INSTALL) --no-deps rosco==$(ROSCO_VERSION)
 	@echo "OpenFAST $(OPENFAST_VERSION) and ROSCO $(ROSCO_VERSION) are installed. Activate them with: . $(BIN)/activate"
@@ -101,7 +106,7 @@ bench: $(VENV)/.tested openfast
 
 # What continuous integration leaves out; see CONTRIBUTING.md.
 release: $(VENV)/.tested openfast
-	PATH="$(abspath $(BIN)):$$PATH" $(BIN)/pytest -n 2 -m slow
+	$(PYTEST) -m slow
 	$(MAKE) bench oldest
 
 clean:

@@ -13,9 +13,9 @@ import time
 
 import numpy as np
 
+from fowtio.design.bem.database import read_database
+from fowtio.design.bem.family import DIMENSIONS, DatabasePlan, plan_axes
 from fowtio.errors import FowtioError
-from fowtio.floater.bem.database import read_database
-from fowtio.floater.bem.family import DIMENSIONS, DatabasePlan, plan_axes
 from model.hydro.database import HydroDatabase, interpolate
 
 

@@ -17,6 +17,9 @@ import numpy as np
 import fowtio
 from fowtio.lifetime.fatigue.study import fatigue_study
 from fowtio.study.site import load_site
+from model.environment.metocean.contours import iform_surface, reliability_index
+from model.environment.metocean.fit import fit_joint, site_forms
+from model.environment.metocean.joint_distribution import sample, to_standard
 from model.loads.fatigue import (
     TubeSection,
     damage_rate,
@@ -25,9 +28,6 @@ from model.loads.fatigue import (
     stress_rows,
 )
 from model.loads.sn_curves import sn_curve
-from model.metocean.contours import iform_surface, reliability_index
-from model.metocean.fit import fit_joint, site_forms
-from model.metocean.joint_distribution import sample, to_standard
 from validation.tools.gaussian import cross_moments
 
 ROWS = stress_rows(

@@ -21,10 +21,10 @@ import time
 from pathlib import Path
 
 import fowtio
-from fowtio.fmu.simulation.runner import Runner
+from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.openfast.input_files import MAIN
+from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
 from fowtio.resources import case_folder
-from fowtio.validation.openfast.input_files import MAIN
-from fowtio.validation.openfast.runs import Plan, find_program, record, run_all, write_runs
 
 HOUR, STEP = 3600.0, 0.1  # s
 STEPS = round(HOUR / STEP)

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.optimisation.evaluate import evaluate
-from fowtio.optimisation.run import designs_of, optimise_study
+from fowtio.design.optimisation.evaluate import evaluate
+from fowtio.design.optimisation.run import designs_of, optimise_study
 from fowtio.parallel import workers
 from fowtio.study.optimisation import load_optimisation
 

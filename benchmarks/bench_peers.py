@@ -44,7 +44,7 @@ def beside_openfast() -> tuple[float, float]:
     """
     import fowtio
     from fowtio.cache import without_reuse
-    from fowtio.validation.openfast.runs import Plan, find_program, run_all, write_runs
+    from fowtio.openfast.runs import Plan, find_program, run_all, write_runs
 
     program = find_program(None)
     with TemporaryDirectory() as name, without_reuse():

@@ -17,10 +17,10 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.analysis.build import build
 from fowtio.errors import FowtioError
-from fowtio.files.registry import recognise
-from fowtio.study.case import load
+from fowtio.formats.registry import recognise
+from fowtio.study.building.model import build
+from fowtio.study.study_file import load
 
 ROOT = Path(__file__).parents[1]
 OC4 = ROOT / "validation" / "oc4_deepcwind"

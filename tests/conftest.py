@@ -20,14 +20,14 @@ from hypothesis import HealthCheck, settings
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.frequencies import load_case_grid
-from fowtio.analysis.study_points import assemble_study
 from fowtio.results.study_results import LabelledResult
+from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
-from model.drag.elements import DragMembers, no_drag
 from model.dynamics.force import ConstantMatrices
 from model.hydro.coefficients import HydroCoefficients
-from model.structure.turbine import TurbineMatrices
+from model.hydro.drag.elements import DragMembers, no_drag
 from model.system.assemble import assemble
+from model.turbine.structure.turbine import TurbineMatrices
 
 # No test may depend on the speed of the machine.
 settings.register_profile("fowtio", deadline=None, suppress_health_check=[HealthCheck.too_slow])

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.analysis.turbine.lin_files import has_euler_angles
+from fowtio.study.turbine.lin_files import has_euler_angles
 from model.conventions import rotation
 from model.dynamics.dofs import platform_rotation
-from model.linearisation.load_inputs import LoadInputs
-from model.linearisation.turbine import fixed_frame, in_model_axes, second_order
+from model.turbine.linearisation.load_inputs import LoadInputs
+from model.turbine.linearisation.turbine import fixed_frame, in_model_axes, second_order
 
 ROTATION_STEP = np.radians(2.0)  # ElastoDyn's perturbation
 

@@ -22,14 +22,14 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.cli import main
-from fowtio.deck.deck import read_deck
+from fowtio.design.cost import cost_study
 from fowtio.errors import FowtioError
-from fowtio.files.registry import inspect
-from fowtio.lifetime.cost.study import cost_study
-from fowtio.study.case import load
-from fowtio.study.hull import read_hull
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.registry import inspect
+from fowtio.study.hull.file import read_hull
 from fowtio.study.optimisation import load_optimisation
 from fowtio.study.site import load_site
+from fowtio.study.study_file import load
 
 CASES = Path(__file__).resolve().parents[1] / "validation"
 SECONDS, MEMORY = 20.0, 2 * 2**30

@@ -3,7 +3,7 @@
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.rotor.simulation import ControlledRotor, RotorHistory, RotorStep
+from model.turbine.control.simulation import ControlledRotor, RotorHistory, RotorStep
 
 
 def simulate(

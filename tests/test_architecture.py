@@ -7,6 +7,7 @@ import os
 import re
 import subprocess
 import sys
+from collections import Counter
 from pathlib import Path
 
 import pytest
@@ -24,6 +25,59 @@ def name(path: Path) -> str:
     return str(path.relative_to(ROOT))
 
 
+# The size of version 0.4.0 was 544,981 nodes. Only an issue raises the limit.
+SIZE_LIMIT = 0.96 * 544_981
+
+
+@pytest.fixture(scope="module")
+def installed() -> list[tuple[Path, ast.AST]]:
+    """Every node of the syntax trees of both packages, with its file."""
+    files = (path for path in SOURCES if not name(path).startswith("validation"))
+    return [(path, node) for path in files for node in ast.walk(ast.parse(path.read_bytes()))]
+
+
+def is_text(node: ast.AST) -> bool:
+    is_plain = isinstance(node, ast.Constant) and isinstance(node.value, str)
+    return is_plain or isinstance(node, ast.JoinedStr)
+
+
+def test_the_code_stays_within_its_size(installed):
+    """Statements, expressions and arguments count; comments, docstrings and line breaks do not."""
+    counted = ast.stmt, ast.expr, ast.arg, ast.alias
+    nodes = [node for _, node in installed if isinstance(node, counted)]
+    docstrings = [node for node in nodes if isinstance(node, ast.Expr) and is_text(node.value)]
+    assert len(nodes) - 2 * len(docstrings) <= SIZE_LIMIT
+
+
+def test_class_names_are_unique(installed):
+    counts = Counter(node.name for _, node in installed if isinstance(node, ast.ClassDef))
+    assert [class_name for class_name, count in counts.items() if count > 1] == []
+
+
+def test_no_text_or_list_is_multiplied_by_a_condition(installed):
+    """Write `text if condition else ""`."""
+
+    def is_condition(node: ast.AST) -> bool:
+        function = ast.unparse(node.func) if isinstance(node, ast.Call) else ""
+        is_test = function in ("bool", "isinstance", "any", "all")
+        return is_test or isinstance(node, ast.Compare | ast.BoolOp)
+
+    products = [
+        f"{name(path)}:{node.lineno}"
+        for path, node in installed
+        if isinstance(node, ast.BinOp) and isinstance(node.op, ast.Mult)
+        if is_text(node.left) or isinstance(node.left, ast.List | ast.Tuple)
+        if is_condition(node.right)
+    ]
+    assert products == []
+
+
+def test_only_the_packages_of_the_turbine_know_its_kind():
+    knowing = [name(path) for path in SOURCES if ".aeroelastic" in path.read_text()]
+    inside = ("model/turbine/", "fowtio/analysis/turbine/")
+    assert [file for file in knowing if not file.startswith(inside)] == []
+
+
 WRITERS = re.compile(
     r"shutil\.(copy\w*|move|rmtree|\w+_archive)"
     r"|os\.(open|replace|renames?|remove\w*|makedirs|link|symlink|truncate)|numpy\.save\w*"
@@ -31,7 +85,7 @@ WRITERS = re.compile(
     r"|savefig|print_png|tofile|to_csv|to_excel|to_netcdf|to_pickle)"
 )
 RAW_WRITES = {
-    "fowtio/fmu/simulation/runner.py": ["shutil.rmtree"]  # the temporary folder of FMPy
+    "fowtio/export/fmu/simulation/runner.py": ["shutil.rmtree"]  # the temporary folder of FMPy
 }
 
 

@@ -21,7 +21,7 @@ from typer.main import get_command
 import fowtio
 from fowtio.cli import app
 from fowtio.formats.openfast.output import read_output
-from model.metocean.joint_distribution import sample
+from model.environment.metocean.joint_distribution import sample
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = {path.stem: path for path in [*sorted((ROOT / "docs").rglob("*.md")), ROOT / "README.md"]}
@@ -287,3 +287,12 @@ def test_example_of_function_runs(name, examples):
 def test_every_public_name_is_on_the_python_page():
     named = set(re.findall(r"^::: fowtio\.(\w+)", PAGES["python"].read_text("utf-8"), re.M))
     assert named == set(fowtio.__all__) - {"__version__"}
+
+
+def test_the_architecture_page_names_files_and_functions_that_exist():
+    text = PAGES["architecture"].read_text(encoding="utf-8")
+    paths = re.findall(r"`((?:fowtio|model|tests|validation)/[\w/.]+)`", text)
+    assert len(paths) > 30
+    assert [path for path in paths if not (ROOT / path).exists()] == []
+    for path, function in re.findall(r"`([\w/]+\.py)`, `(\w+)`", text):
+        assert f"def {function}(" in (ROOT / path).read_text(encoding="utf-8")

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 import numpy as np
 
-from model.linearisation.state_space import Linearisation
+from model.turbine.linearisation.state_space import Linearisation
 
 WAVE_INPUTS = (
     "SEA Extended input: wave elevation",

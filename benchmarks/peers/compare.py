@@ -23,9 +23,9 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import OperatingPoints
-from fowtio.analysis.study_points import assemble_study
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.report.table import Table, columns
+from fowtio.study.building.operating_points import assemble_study
 from fowtio.validation.decay import compare_decay
 from model.mooring.system import mooring_state
 from model.timeseries.errors import rao_error

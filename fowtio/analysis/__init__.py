@@ -1,1 +1,1 @@
-"""The model of a floating turbine, its operating points, and the analysis of load cases."""
+"""The model of a floating turbine and the analysis of its load cases. It reads no file."""

@@ -16,10 +16,10 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.analysis.assembly import OperatingPoints, assemble_model
 from fowtio.analysis.batches import Batch, batches
 from fowtio.analysis.excitation import batch_excitation
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.analysis.locked_rotors import covering_locked_rotors, locked_rotor_cases
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.excitation import wave_drift
 from fowtio.analysis.frequencies import load_case_grid, sea_edges
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.member_qtf import reference_sea
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint

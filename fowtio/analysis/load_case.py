@@ -8,9 +8,9 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.errors import require_type
-from model.aero.aerodynamics import Parked
 from model.environment.current import Current
 from model.environment.sea import SeaState
+from model.turbine.aero.aerodynamics import Parked
 
 EXTREME = "ETM-"  # before a turbulence class: the extreme turbulence model of IEC 61400-1
 SAME_SPEED = 0.05  # m/s: closer wind speeds are one operating point
@@ -114,4 +114,5 @@ def parked_label(parked: Parked) -> str:
 
 def case_label(case: LoadCase) -> str:
     """Return a load case as error messages name it."""
-    return f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
+    label = f"load case {case.name!r}"
+    return f"line {case.line}, {label}" if case.line else label

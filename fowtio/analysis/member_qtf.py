@@ -35,8 +35,10 @@ def reference_sea(seas: Sequence[SeaState], hydro: HydroCoefficients) -> tuple[f
     if not m0 > 0:
         return ()
     scale = np.array([hydro.length_scale, 1 / hydro.frequency_scale])
-    own = np.array([4 * np.sqrt(m0), 2 * np.pi * _MEAN_OVER_PEAK * m0 / m1]) / scale
-    return tuple(scale * _REFERENCE_RATIOS ** np.rint(np.log(own) / np.log(_REFERENCE_RATIOS)))
+    scaled_sea = np.array([4 * np.sqrt(m0), 2 * np.pi * _MEAN_OVER_PEAK * m0 / m1]) / scale
+    return tuple(
+        scale * _REFERENCE_RATIOS ** np.rint(np.log(scaled_sea) / np.log(_REFERENCE_RATIOS))
+    )
 
 
 def drift_of_members(

@@ -15,32 +15,32 @@ from fowtio.analysis import validity
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
-from model.aero.aerodynamics import Aerodynamics, Parked
-from model.aero.performance import RotorTable
 from model.conventions import PLATFORM_DOFS, freeze
 from model.describe import brief_repr
-from model.drag.elements import DragMembers, no_drag
-from model.drag.linearisation import DRAG_MODELS
-from model.drag.surface import SurfaceDrag
 from model.dynamics.force import ConstantMatrices, Force, force_problems
 from model.dynamics.rigid_body import RigidBody, joined
 from model.dynamics.settings import Settings
 from model.environment.current import Current
 from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
+from model.hydro.drag.elements import DragMembers, no_drag
+from model.hydro.drag.linearisation import DRAG_MODELS
+from model.hydro.drag.surface import SurfaceDrag
 from model.hydro.member_qtf import DriftMembers
 from model.hydro.qtf import QTF
 from model.loads.sections import ExtraOutputs
 from model.mooring.system import MooringSystem
-from model.rotor.controller import RotorController
-from model.rotor.schedule import RotorSchedule
-from model.structure.blade import Blade
-from model.structure.dampers import Damper
-from model.structure.tower import TOWER_MODES, Tower
-from model.structure.turbine import Drivetrain, Rotor, TurbineStructure, YawBearing
+from model.turbine.aero.aerodynamics import Aerodynamics, Parked
+from model.turbine.aero.performance import RotorTable
+from model.turbine.control.controller import RotorController
+from model.turbine.control.schedule import RotorSchedule
+from model.turbine.structure.blade import Blade
+from model.turbine.structure.dampers import Damper
+from model.turbine.structure.tower import TOWER_MODES, Tower
+from model.turbine.structure.turbine import Drivetrain, Rotor, TurbineStructure, YawBearing
 from model.values import changed, differences, leaves
 
 if TYPE_CHECKING:  # the analysis only passes the source on
-    from fowtio.study.source import Source
+    from fowtio.study.building.source import Source
 
 NAME_ELASTODYN = "name ElastoDyn's input file (EDFile) or a Deck in the study"
 WIND_SPECTRA = ("kaimal", "von_karman", "api")

@@ -8,8 +8,8 @@ from functools import cached_property
 
 import numpy as np
 
-from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from model.describe import brief_repr
@@ -98,8 +98,8 @@ class LoadCaseResult:
     @cached_property
     def statistics(self) -> Statistics:
         """Statistics (c,) of the channels."""
-        found = self.all_statistics
-        return found.select([name for name in found.names if name not in found.cross_moments])
+        every = self.all_statistics
+        return every.select([name for name in every.names if name not in every.cross_moments])
 
     @cached_property
     def resultants(self) -> Statistics:
@@ -131,8 +131,8 @@ class LoadCaseResult:
     @property
     def largest(self) -> dict[str, float]:
         """Larger magnitude of expected maximum and minimum, by channel and resultant."""
-        found = self.all_statistics
-        return dict(zip(found.names, np.abs(found.largest).tolist(), strict=True))
+        every = self.all_statistics
+        return dict(zip(every.names, np.abs(every.largest).tolist(), strict=True))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

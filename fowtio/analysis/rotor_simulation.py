@@ -22,20 +22,20 @@ from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.cache import content_key, stored
 from fowtio.errors import ModelError
 from fowtio.progress import log
-from model.drag.linearisation import linear_drag_model
 from model.dynamics.excitation import calm, wave_headings
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, directional_spectrum, moments
 from model.hydro.coefficients import headings_cover
+from model.hydro.drag.linearisation import linear_drag_model
 from model.loads.channels import channel_response, response_spectra
 from model.loads.fatigue import STEEL_EXPONENT
 from model.loads.rotating import RotatingLoads
 from model.loads.statistics import ESTIMATES, statistics
 from model.mooring.channels import is_tension
-from model.rotor.closed_loop import Sample
-from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.system.closed_loop import RotorSimulation, replicates, solve_closed_loop, summarise
 from model.system.response import Response, solve
+from model.turbine.control.closed_loop import Sample
+from model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
 
 # Width of a level: the smaller of two fractions. validation/scripts/rotor_sampling.py --seas
 # prints the error that follows.
@@ -187,7 +187,7 @@ class RotorSimulator:
         for (response, rotor), error in zip(estimates, self.controlled.mean_errors, strict=True):
             shift = outputs.position @ static @ error
             shifted = replace(outputs, mean=outputs.mean + shift)
-            found = statistics(
+            replicate = statistics(
                 shifted,
                 response,
                 self.settings.duration,
@@ -196,10 +196,10 @@ class RotorSimulator:
                 counted=False,
             )
             # Mean tensions are taken from the response, not from the outputs.
-            tensions = np.pad(shift * is_tension(outputs.names), (0, len(found.cross_moments)))
-            found = replace(found, mean=found.mean + tensions)
-            values.append([getattr(found, name) for name in ESTIMATES])
-        return dict(zip(found.names, np.std(values, axis=0).T, strict=True))
+            tensions = np.pad(shift * is_tension(outputs.names), (0, len(replicate.cross_moments)))
+            replicate = replace(replicate, mean=replicate.mean + tensions)
+            values.append([getattr(replicate, name) for name in ESTIMATES])
+        return dict(zip(replicate.names, np.std(values, axis=0).T, strict=True))
 
 
 def rotor_simulations(

@@ -8,14 +8,14 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.alerts import Alert
-from model.aero.performance import RotorPerformance, performance_in_turbulence
 from model.describe import brief_repr
 from model.dynamics.force import ConstantMatrices
-from model.rotor.closed_loop import RotorInWind
-from model.rotor.response import RotorResponse
-from model.rotor.simulation import ControlledRotor
-from model.structure.interface import LinearTurbine
-from model.structure.turbine import TurbineMatrices
+from model.turbine.aero.performance import RotorPerformance, performance_in_turbulence
+from model.turbine.control.closed_loop import RotorInWind
+from model.turbine.control.response import RotorResponse
+from model.turbine.control.simulation import ControlledRotor
+from model.turbine.structure.interface import LinearTurbine
+from model.turbine.structure.turbine import TurbineMatrices
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

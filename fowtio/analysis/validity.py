@@ -7,12 +7,12 @@ from collections.abc import Iterator
 import numpy as np
 
 from fowtio.alerts import ERROR, Alert
-from model.drag.elements import DragMembers
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.checks import minimum_eigenvalue
 from model.hydro.coefficients import SAME_WATER, HydroCoefficients, infinite_added_mass
+from model.hydro.drag.elements import DragMembers
 from model.mooring.system import MooringSystem
-from model.structure.turbine import TurbineStructure
+from model.turbine.structure.turbine import TurbineStructure
 
 REMEDIES = {
     "mass": "Correct the masses (ElastoDyn).",

@@ -13,16 +13,12 @@ from fowtio.analysis.batches import Batch
 from fowtio.analysis.excitation import case_excitation, wave_drift
 from fowtio.analysis.load_case import LoadCase, case_label
 from fowtio.analysis.model import Model
-from fowtio.analysis.operating_point import (
-    check_headings,
-    design_points,
-    turbine_model,
-    variant_point,
-)
+from fowtio.analysis.operating_point import check_headings, design_points, variant_point
 from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.parked import ParkedTurbine
+from fowtio.analysis.turbine.selection import turbine_model
 from fowtio.errors import ModelError
 from model.dynamics.settings import Settings
 from model.loads.channels import stack_outputs
@@ -103,12 +99,11 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     """Return whether grid and excitation are independent of the floater; see `analyse_designs`."""
     second_order = model.drift or model.drift_members or model.sum_forces or model.surface_drag
     excluded: object = model.closed_loop or second_order or case.current or model.current
-    if isinstance(turbine_model(model, case.operation), ParkedTurbine):
+    turbine = turbine_model(model, case.operation)
+    if isinstance(turbine, ParkedTurbine):
         # The wind loads and the periodic loads depend on the heel of each floater.
         excluded = excluded or case.wind_speed or (case.parked or model.standstill).azimuth is None
-    elif model.aerodynamics is not None and isinstance(
-        turbine_model(model, case.operation), ControlledTurbine
-    ):
+    elif model.aerodynamics is not None and isinstance(turbine, ControlledTurbine):
         excluded = True
     damped = model.options.drag_model != "none"  # see added_damping
     return bool(settings.frequencies and model.mooring and damped and not excluded)

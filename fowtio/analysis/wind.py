@@ -7,7 +7,7 @@ from fowtio.analysis.model import ModelOptions
 from model.dynamics.settings import Settings
 from model.environment.wind import WindState, turbulence_sigma
 from model.environment.wind_grid import WindGrid
-from model.structure.turbine import TurbineStructure
+from model.turbine.structure.turbine import TurbineStructure
 
 
 def turbulent_wind(

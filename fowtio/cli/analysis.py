@@ -56,10 +56,10 @@ def run(
     With --explore, the command writes explorer.html for one or two studies. This page has sliders
     for sea state and wind, and every slider position is a solved load case.
     """
-    from fowtio.analysis.study_points import assemble_study
     from fowtio.results.batch import run_studies
     from fowtio.results.explorer.page import write_explorer
-    from fowtio.study.case import load
+    from fowtio.study.building.operating_points import assemble_study
+    from fowtio.study.study_file import load
 
     if not explore:
         return run_studies(cases, out, figures=figures, images=images, sheets=sheets)
@@ -96,10 +96,10 @@ def modes(
     With --tower, the modes of the tower are computed by finite elements, and fitted with the
     polynomials for ElastoDyn's tower file.
     """
-    from fowtio.analysis.study_points import assemble_study
     from fowtio.report.folder import write_document
-    from fowtio.results.report.assembly import modes_document
-    from fowtio.study.case import load
+    from fowtio.results.report.check_and_modes import modes_document
+    from fowtio.study.building.operating_points import assemble_study
+    from fowtio.study.study_file import load
 
     if tower:
         from fowtio.results.tower import tower_document, tower_report

@@ -55,7 +55,7 @@ def bem(
     With --database, it writes the coefficient database of a plan. The default plan is that of the
     bundled database, which takes about an hour on two cores.
     """
-    from fowtio.floater.bem.report import build_database, solve_hull_file
+    from fowtio.design.bem.report import build_database, solve_hull_file
     from fowtio.report.folder import write_document
 
     if database:
@@ -93,7 +93,7 @@ def optimise_command(
     Needs the extra "design". Writes a report, the history of the search, and the optima as studies
     with their decks. The same command continues an interrupted run.
     """
-    from fowtio.optimisation.command import run_optimisation
+    from fowtio.design.optimisation.command import run_optimisation
 
     return run_optimisation(
         study,

@@ -112,11 +112,11 @@ def init(
     From the dimensions of a hull (--hull), the command determines ballast, mooring, hydrodynamic
     coefficients and cost, and writes the study with an OpenFAST deck.
     """
-    from fowtio.analysis.from_files import write_files_study
-    from fowtio.floater.from_hull import new_study
-    from fowtio.floater.references import start_study
-    from fowtio.floater.report import new_document, write_examples
+    from fowtio.design.floater.examples import start_study
+    from fowtio.design.floater.from_hull import new_study
+    from fowtio.design.floater.report import new_document, write_examples
     from fowtio.study.from_deck import write_deck_study
+    from fowtio.study.from_files import write_files_study
 
     if sum(map(bool, (study != "oc4", deck or files, hull, example_hulls))) > 1:
         raise typer.BadParameter(
@@ -178,9 +178,9 @@ def check(
     For a study or deck, it lists the contributions to the equation of motion and the assumptions.
     For other files, it lists format, contents and problems.
     """
-    from fowtio.analysis.study_points import check_study
-    from fowtio.results.report.assembly import check_document
-    from fowtio.study.case import load
+    from fowtio.results.report.check_and_modes import check_document
+    from fowtio.study.building.operating_points import check_study
+    from fowtio.study.study_file import load
 
     options = _reader_options(locals())
     if path.suffix.lower() in (".fowt", ".fst", ".fstf"):
@@ -234,7 +234,7 @@ def convert(
     It converts hydrodynamic coefficients, moorings, time series, metocean records and results of
     fowtio.
     """
-    from fowtio.files.convert import convert as change
+    from fowtio.formats.convert import convert as change
 
     options = _reader_options(locals())
     written = change(source, target, to=to, target_length=target_length, **options)

@@ -78,9 +78,9 @@ def fmu(
 
     The FMU supports co-simulation and model exchange, and covers the wind speeds of the study.
     """
-    from fowtio.fmu.check import check_fmu
-    from fowtio.fmu.export import export_study, parse_options
-    from fowtio.fmu.report import export_document
+    from fowtio.export.fmu.check import check_fmu
+    from fowtio.export.fmu.export import export_study, parse_options
+    from fowtio.export.fmu.report import export_document
 
     options = parse_options(fmi, inputs, interface, point or [], heading or [])
     options |= {"state": state, "controller": controller, "moorings": moorings}
@@ -135,15 +135,15 @@ def simulate(
     folder = output_folder(out, path.stem)
     if path.suffix.lower() in (".fowt", ".fst", ".fstf"):
         from fowtio.results.histories import history_document, write_history
-        from fowtio.study.case import load
+        from fowtio.study.study_file import load
 
         of_fmu = "elevation controller library allow_deck_libraries discard start"
         refuse_options(context, of_fmu, "it needs an FMU")
         duration = 3600.0 if duration is None else duration
         return history_document(write_history(load(path), folder, state, duration, step, seed))
 
-    from fowtio.fmu.report import simulation_document, write_simulation
-    from fowtio.fmu.simulation.simulate import simulate_fmu, start_values
+    from fowtio.export.fmu.report import simulation_document, write_simulation
+    from fowtio.export.fmu.simulation.simulate import simulate_fmu, start_values
 
     refuse_options(context, "state seed", "it needs a study; an FMU takes --start")
     log.info("simulating")

@@ -8,8 +8,8 @@ from pathlib import Path
 
 from fowtio.alerts import counted
 from fowtio.errors import FormatError
-from fowtio.files.registry import inspect
 from fowtio.formats.format import Inspection
+from fowtio.formats.registry import inspect
 from fowtio.formats.text import read_lines
 from fowtio.report.document import Bullets, Document, Rows
 
@@ -109,7 +109,7 @@ def _site(path: Path) -> Contents:
 
 
 def _cost(path: Path) -> Contents:
-    from fowtio.lifetime.cost.study import cost_study
+    from fowtio.design.cost import cost_study
 
     study = cost_study(path)
     designs = [(d.name, f"{d.total / 1e6:.2f} MEUR") for d in study.designs]
@@ -117,7 +117,7 @@ def _cost(path: Path) -> Contents:
 
 
 def _optimisation(path: Path) -> Contents:
-    from fowtio.optimisation.run import check_optimisation
+    from fowtio.design.optimisation.run import check_optimisation
     from fowtio.study.optimisation import load_optimisation
 
     study = load_optimisation(path)
@@ -133,9 +133,9 @@ def _optimisation(path: Path) -> Contents:
 def _hull(path: Path) -> Contents:
     import tomllib
 
-    from fowtio.floater.bem.database import read_plan
-    from fowtio.floater.bem.shapes import hull_meshes
-    from fowtio.study.hull import read_hull
+    from fowtio.design.bem.database import read_plan
+    from fowtio.study.hull.file import read_hull
+    from fowtio.study.hull.meshes import hull_meshes
 
     if path.suffix.lower() == ".toml":
         try:

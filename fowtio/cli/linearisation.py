@@ -68,8 +68,8 @@ def linearise(
     the deck. Completed wind speeds are kept when the command is repeated. Exit status 3: a trim
     did not converge.
     """
-    from fowtio.linearisation.linearise import linearise
-    from fowtio.linearisation.report import linearise_document
+    from fowtio.openfast.linearisation.linearise import linearise
+    from fowtio.openfast.linearisation.report import linearise_document
     from fowtio.report.folder import write_document
 
     overrides = dict(text.partition("=")[::2] for text in settings or ())
@@ -113,8 +113,8 @@ def mbc(
     Writes the azimuth-averaged A, B, C, D and M, B, K of each operating point (.mat, .xlsx), and a
     report with the named modes and the remaining periodicity.
     """
-    from fowtio.linearisation.mbc import mbc
-    from fowtio.linearisation.report import mbc_document
+    from fowtio.openfast.linearisation.mbc import mbc
+    from fowtio.openfast.linearisation.report import mbc_document
     from fowtio.report.folder import write_document
 
     document = mbc_document(mbc(files), axis, max_frequency)
@@ -148,8 +148,8 @@ def statespace(
     Also writes a report with Bode plots and the error of each channel. Exit status 3: a frequency
     response differs from the frequency-domain model by more than 2 %.
     """
-    from fowtio.linear.export import state_space
-    from fowtio.linear.report import state_space_document
+    from fowtio.export.state_space.export import state_space
+    from fowtio.export.state_space.report import state_space_document
     from fowtio.report.folder import write_document
 
     if heading and not waves:

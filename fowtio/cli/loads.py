@@ -186,7 +186,6 @@ def loads(
     interrupted run continues when the command is repeated. The exit status is 3 if a load case has
     an error; a verdict that fails does not change it.
     """
-    from fowtio.analysis.build import build
     from fowtio.lifetime.fatigue.report import fatigue_document
     from fowtio.lifetime.fatigue.results import FatigueSettings
     from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
@@ -197,8 +196,9 @@ def loads(
     from fowtio.lifetime.streaming import Work
     from fowtio.parallel import workers
     from fowtio.report.folder import write_document
-    from fowtio.study.case import load
+    from fowtio.study.building.model import build
     from fowtio.study.site import load_site
+    from fowtio.study.study_file import load
 
     if site is not None and cases is not None:
         raise typer.BadParameter("give --site or --cases, not both")

@@ -89,7 +89,7 @@ def validate(
     recorded waves and wind. The verdict is pass, fail (exit status 3) or inconclusive.
     """
     from fowtio.report.folder import write_document
-    from fowtio.study.case import load
+    from fowtio.study.study_file import load
     from fowtio.validation.report import validation_document
     from fowtio.validation.study import validate_study
 
@@ -134,9 +134,9 @@ def calibrate(
     against the other references. The exit status is 3 if the fit does not pass or the validation
     fails.
     """
-    from fowtio.calibration.calibrate import calibrate
-    from fowtio.calibration.report import calibration_document, study_path
     from fowtio.report.folder import write_document
+    from fowtio.validation.calibration.calibrate import calibrate
+    from fowtio.validation.calibration.report import calibration_document, study_path
 
     folder = output_folder(out, f"{case.stem}_calibration")
     path = study_path(case, folder)
@@ -195,9 +195,9 @@ def openfast(
     listed. Completed runs are kept when the command is repeated. The report is that of
     fowtio validate.
     """
+    from fowtio.openfast import report, runs
     from fowtio.report.folder import write_document
-    from fowtio.study.case import load
-    from fowtio.validation.openfast import report, runs
+    from fowtio.study.study_file import load
 
     folder = output_folder(out, f"{case.stem}_openfast")
     if transient is None:

@@ -20,7 +20,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.text import read_lines
 from model.conventions import PLATFORM_DOFS
-from model.linearisation.table import TurbineTable
+from model.turbine.linearisation.table import TurbineTable
 
 _KEYS = (
     "wind_speed",
@@ -88,7 +88,10 @@ def _row(path: Path, dofs: tuple[str, ...], number: int, point: dict) -> dict[st
         force = np.append(force, np.zeros(modes))
     shapes = {"mass": (q, q), "damping": (q, q), "stiffness": (q, q), "wind_force": (q,)}
     wrong = [key for key, shape in shapes.items() if value[key].shape != shape]
-    wrong += ["force"] * (force.shape != (q,)) + ["tower_top"] * (bent.shape != (modes,))
+    if force.shape != (q,):
+        wrong.append("force")
+    if bent.shape != (modes,):
+        wrong.append("tower_top")
     wrong += [key for key in _KEYS if not np.all(np.isfinite(value[key]))]
     if wrong:
         raise FormatError(

@@ -20,13 +20,13 @@ from fowtio.progress import prefixed
 from fowtio.report.document import Document, Section, Verbatim
 from fowtio.report.quantities import ROTOR_LOADS
 from fowtio.report.table import Table, table_of
-from fowtio.study.case import STUDY_FILE, Study
+from fowtio.study.forms.writing import EditedFile, form_text
 from fowtio.study.load_cases import LOAD_CASES, load_case_row
 from fowtio.study.references import REFERENCE_TABLES
-from fowtio.study.writing import EditedFile, form_text
+from fowtio.study.study_file import STUDY_FILE, Study
+from model.environment.metocean.selection import calibrated_weights, representatives
 from model.environment.sea import SeaState, equivalent_sea
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.metocean.selection import calibrated_weights, representatives
 from model.values import differences
 
 FILE = "handover.fowt"
@@ -102,7 +102,8 @@ def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | No
         table.cases, within_turbine_data(loads.model, table.cases)[0], strict=True
     ):
         new = _for_openfast(solved, [] if loads.model.closed_loop else loads.model.wind_speeds)
-        changed += [case.name] * bool(solved.more_seas or differences(solved, new))
+        if solved.more_seas or differences(solved, new):
+            changed.append(case.name)
         safety = (case.safety or 1.0) * (case in governs)
         cases.append(replace(new, hours=hours.get(case, 0.0), safety=safety))
     if changed:

@@ -10,8 +10,8 @@ import numpy as np
 from fowtio.errors import ModelError
 from fowtio.study.site import Site
 from model.describe import internal, quantity
-from model.metocean.contours import crest, isoline, level_range, reliability_index
-from model.metocean.joint_distribution import JointDistribution
+from model.environment.metocean.contours import crest, isoline, level_range, reliability_index
+from model.environment.metocean.joint_distribution import JointDistribution
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -19,14 +19,14 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.study.site import Site
-from model.aero.aerodynamics import Parked
 from model.conventions import HOURS_PER_YEAR
 from model.dynamics.settings import Settings
+from model.environment.metocean.bins import binned_states, expected_sea
+from model.environment.metocean.contours import highest_sea
+from model.environment.metocean.joint_distribution import marginal_mean
 from model.environment.sea import SeaState, shortest_period
 from model.environment.wind import REFERENCE_SPEED, turbulence_sigma
-from model.metocean.bins import binned_states, expected_sea
-from model.metocean.contours import highest_sea
-from model.metocean.joint_distribution import marginal_mean
+from model.turbine.aero.aerodynamics import Parked
 
 NORMAL, ABNORMAL = 1.35, 1.1  # partial safety factors on loads, IEC 61400-1, table 3
 EXTRAPOLATED = "1.1"
@@ -68,7 +68,9 @@ def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[LoadCase, 
     cases = [*fatigue, *_operation(site, return_period, speeds), *_parked(site, return_period)]
     many = len(site.directions) > 1
     return tuple(
-        _load_case(site, f"{case['design_case']}-{k}" + f"-{j}" * many, *direction, **case)
+        _load_case(
+            site, f"{case['design_case']}-{k}" + (f"-{j}" if many else ""), *direction, **case
+        )
         for k, case in enumerate(cases, start=1)
         for j, direction in enumerate(site.directions, start=1)
     )

@@ -12,10 +12,10 @@ import numpy as np
 from fowtio.alerts import ERROR, INFO, Alert, counted, require_plausible
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.checks import input_alerts, table_alerts
 from fowtio.errors import ModelError
 from fowtio.lifetime.moorings.line_loads import MooringLoads
 from fowtio.lifetime.streaming import Row, Work, solve_rows
+from fowtio.results.checks import input_alerts, table_alerts
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
@@ -78,7 +78,7 @@ class LoadTable:
         if not (cases := [failure.case for failure in self.failed if concerns(failure.case)]):
             return ""
         percent = 100 * sum(case.hours for case in cases) / self.year
-        share = f", with a probability of {percent:.3g} %" * bool(percent)
+        share = f", with a probability of {percent:.3g} %" if percent else ""
         return f"There is no result for {counted(len(cases), 'load case')}{share}."
 
     @property
@@ -162,7 +162,7 @@ def table_of_rows(
     solved = [row.statistics for row in rows if row.statistics is not None]
     if not solved:
         reasons = list(dict.fromkeys(failure.reason for failure in failed))
-        more = [f"and {len(reasons) - MAX_REASONS} more"] * (len(reasons) > MAX_REASONS)
+        more = [f"and {len(reasons) - MAX_REASONS} more"] if len(reasons) > MAX_REASONS else []
         raise ModelError("\n".join([*reasons[:MAX_REASONS], *more]))
     alerts = [*table_alerts(model, cases), *(alert for row in rows for alert in row.alerts)]
     alerts += input_alerts(model, cases)

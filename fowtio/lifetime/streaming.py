@@ -16,13 +16,12 @@ import numpy as np
 
 from fowtio.alerts import Alert, has_errors, require_plausible
 from fowtio.analysis.analyse import iter_results
-from fowtio.analysis.assembly import OperatingPoints, assemble_model
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings
 from fowtio.atomic import inside
 from fowtio.cache import input_key
-from fowtio.checks import loads_alerts, point_alerts
 from fowtio.errors import FowtioError
 from fowtio.lifetime.gains import Gains, gains
 from fowtio.lifetime.load_cases import within_turbine_data
@@ -33,6 +32,7 @@ from fowtio.lifetime.moorings.line_loads import (
     mooring_loads,
 )
 from fowtio.parallel import run_pieces
+from fowtio.results.checks import loads_alerts, point_alerts
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.loads.statistics import Statistics

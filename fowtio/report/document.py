@@ -17,7 +17,7 @@ from fowtio.report.table import Table
 if TYPE_CHECKING:
     from fowtio.report.drawing import Drawing
     from fowtio.report.workbook import Numbers
-    from fowtio.study.case import Commission
+    from fowtio.study.study_file import Commission
 
 EXPLORER = "explorer.html"
 """Attachment to which a report has a link."""

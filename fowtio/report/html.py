@@ -42,7 +42,7 @@ from fowtio.report.drawing import Picture
 from fowtio.report.provenance import input_table, versions
 from fowtio.report.table import Table, columns, typeset_numbers, with_options, without_options
 from fowtio.resources import template_folder
-from fowtio.study.case import IMAGES, Commission
+from fowtio.study.study_file import IMAGES, Commission
 
 _DATA = {".xlsx": "workbook", ".nc": "netCDF", ".csv": "CSV", ".mat": "MATLAB"}
 _SIGN_OF = {ERROR: SIGNS[FAILED], WARNING: SIGNS[ATTENTION]}

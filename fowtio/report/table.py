@@ -232,7 +232,8 @@ class Table:
             + "</tr>"
             for row in text
         )
-        size += " long" * (len(self.rows) > _UNBROKEN)
+        if len(self.rows) > _UNBROKEN:
+            size += " long"
         note = f'<p class="note">{escape(self.note)}</p>' if self.note else ""
         return (
             f'<div class="table {self.name}{size}"><table><caption>{escape(self.title)}</caption>\n'
@@ -318,7 +319,7 @@ def _html_heading(column: Column) -> str:
     """Return a heading that is not broken between a speed and its unit."""
     name = re.sub(r"(?<=\d) (?=rpm\b|m/s)", "&nbsp;", escape(column.name))
     unit = f' <span class="unit">{escape(column.unit)}</span>'
-    return name + unit * (column.unit not in ("", ROW))
+    return name if column.unit in ("", ROW) else name + unit
 
 
 def table_of(

@@ -7,7 +7,6 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from fowtio.analysis.build_farm import build_farm
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import CaseError, FowtioError, Problem
 from fowtio.progress import prefixed
@@ -20,7 +19,8 @@ from fowtio.results.farm import run_farm
 from fowtio.results.report.farm import farm_document
 from fowtio.results.report.run import run_document
 from fowtio.results.study_results import run_study
-from fowtio.study.case import Study, load
+from fowtio.study.building.farm import build_farm
+from fowtio.study.study_file import Study, load
 
 
 def run_studies(

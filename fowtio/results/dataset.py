@@ -11,7 +11,7 @@ import numpy as np
 
 from fowtio import __version__
 from fowtio.alerts import Alert
-from fowtio.analysis.assembly import OperatingPoints
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.results import StoredVariable

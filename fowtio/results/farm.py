@@ -10,9 +10,9 @@ from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint, farm_points, solve_farm_case
 from fowtio.analysis.farm.model import Farm
 from fowtio.analysis.load_case import LoadCase
-from fowtio.checks.farm import farm_alerts, farm_loads_alerts
 from fowtio.errors import ModelError, require_type
 from fowtio.progress import entry_point
+from fowtio.results.checks.farm import farm_alerts, farm_loads_alerts
 from fowtio.results.labelled import channel_statistics
 from model.describe import brief_repr
 from model.dynamics.settings import Settings

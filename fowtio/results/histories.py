@@ -10,15 +10,15 @@ import numpy as np
 from fowtio.alerts import WARNING, Alert, concerning, require_plausible
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.study_points import assemble_study
 from fowtio.atomic import safe_name
-from fowtio.checks import all_alerts, assembly_alerts
 from fowtio.errors import ModelError
 from fowtio.formats.series.table import write_series_csv
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import openfast_unit
 from fowtio.report.document import Document, Verbatim
-from fowtio.study.case import Study
+from fowtio.results.checks import all_alerts, assembly_alerts
+from fowtio.study.building.operating_points import assemble_study
+from fowtio.study.study_file import Study
 from model.loads.channels import channel_response, join_outputs
 from model.timeseries.synthesis import synthesise, with_rotation
 

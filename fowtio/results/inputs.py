@@ -5,9 +5,9 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from fowtio.analysis.assembly import OperatingPoints
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
-from fowtio.deck.deck import Deck, read_deck
+from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.series.record import series_files
 
 
@@ -52,8 +52,9 @@ def origin(model: Model) -> dict[str, str]:
         title = "Model built in Python"
         return {"title": title, "study": "none", "deck": "none", "deck_title": ""}
     study, deck = model.source.study, model.source.deck
+    title = study.title or study.path.stem
     return {
-        "title": (study.title or study.path.stem) + " (changed in Python)" * bool(model.changes),
+        "title": f"{title} (changed in Python)" if model.changes else title,
         "study": study.path.name,
         "deck": deck.path.name if deck else "none",
         "deck_title": deck.title if deck else "",

@@ -12,22 +12,27 @@ import xarray as xr
 
 from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import OperatingPoints, as_assembly, assemble_model, cases_at_speeds
-from fowtio.analysis.build import build as read_model
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import (
+    OperatingPoints,
+    as_assembly,
+    assemble_model,
+    cases_at_speeds,
+)
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult, Results
-from fowtio.checks import assembly_alerts, loads_alerts
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.results import to_dataset
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import entry_point
 from fowtio.report.html import alerts_html
 from fowtio.results import tables
+from fowtio.results.checks import assembly_alerts, loads_alerts
 from fowtio.results.dataset import attributes, variables
 from fowtio.results.histories import synthesised_series
 from fowtio.results.labelled import Labelled
-from fowtio.study.case import Study, load
+from fowtio.study.building.model import build as read_model
+from fowtio.study.study_file import Study, load
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 

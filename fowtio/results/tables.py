@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 import numpy as np
 
-from fowtio.analysis.assembly import OperatingPoint, OperatingPoints
 from fowtio.analysis.load_case import LoadCase, point_label
+from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import slug
@@ -22,7 +22,7 @@ from fowtio.report.quantities import (
     tension_channels,
 )
 from fowtio.report.table import ROW, Column, Table, columns
-from fowtio.study.case import SETTINGS
+from fowtio.study.study_file import SETTINGS
 from model.conventions import dof_unit
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
@@ -30,11 +30,11 @@ from model.environment.sea import moments
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.line_tension import CableLoads
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.rotor.response import ROTOR_SIGNALS
-from model.structure.blade import BLADE_MODES
-from model.structure.kinematics import ROTOR_DOFS
-from model.structure.tower import TOWER_MODES
 from model.system.assemble import all_parts
+from model.turbine.control.response import ROTOR_SIGNALS
+from model.turbine.structure.blade import BLADE_MODES
+from model.turbine.structure.kinematics import ROTOR_DOFS
+from model.turbine.structure.tower import TOWER_MODES
 
 _SEAS = {
     "jonswap": "JONSWAP",
@@ -261,8 +261,16 @@ def natural_periods(assembly: OperatingPoints, *, brief: bool = False) -> Table:
         rows=tuple(rows),
         note="Undamped natural periods, with the added mass at the frequency of each mode. "
         "Damping of radiation, structure and aerodynamics, per cent of critical."
-        + " In operation, periods and damping include the controller in closed loop." * closed
-        + " The report and fowtio modes also list the rotor and second tower modes." * omitted,
+        + (
+            " In operation, periods and damping include the controller in closed loop."
+            if closed
+            else ""
+        )
+        + (
+            " The report and fowtio modes also list the rotor and second tower modes."
+            if omitted
+            else ""
+        ),
     )
 
 
@@ -381,7 +389,8 @@ def standard_errors(loads: Sequence[LoadCaseResult]) -> Table | None:
     headings = ("Mean", "Std", "DEL", "Expected max", "Expected min")
     return Table(
         name="standard_errors",
-        title="Standard errors of the statistics" + f": {loads[0].case.name}" * (len(loads) == 1),
+        title="Standard errors of the statistics"
+        + (f": {loads[0].case.name}" if len(loads) == 1 else ""),
         columns=columns("Load case", "Channel", "Unit", *(f"{name} [{ROW}]" for name in headings)),
         rows=tuple(rows),
         note="Sampling error of the closed-loop simulation, which SamplingTol or NRealisations"
@@ -471,7 +480,9 @@ def statistics_table(item: LoadCaseResult) -> Table:
     causes = ("waves", "wind and rotation" if turning else "wind") if parts else ()
     by_cause = [f"Std, {cause} [{ROW}]" for cause in causes]
     rotation = (
-        " Rotation: periodic loads due to gravity, wind shear, inflow angle and tower." * turning
+        " Rotation: periodic loads due to gravity, wind shear, inflow angle and tower."
+        if turning
+        else ""
     )
     return Table(
         name=f"statistics_{slug(item.case.name)}",

@@ -11,12 +11,11 @@ import numpy as np
 
 from fowtio.alerts import Alert, notes_of
 from fowtio.atomic import write_file
-from fowtio.checks.inputs import entry_alerts
-from fowtio.deck.account.entries import account
-from fowtio.deck.deck import Deck, read_deck
-from fowtio.deck.hydro import deck_hydro
-from fowtio.deck.turbine.elastodyn import read_elastodyn
 from fowtio.errors import FormatError, ModelError
+from fowtio.formats.deck.account.entries import account
+from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.hydro import deck_hydro
+from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.openfast.input import read_input
 from fowtio.report.chart import (
     BLUE,
@@ -36,15 +35,16 @@ from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Sec
 from fowtio.report.drawing import Drawing
 from fowtio.report.serialise import to_json
 from fowtio.report.table import ROW, Table, columns
-from fowtio.study.case import load
+from fowtio.results.checks.inputs import entry_alerts
+from fowtio.study.study_file import load
 from model.conventions import STANDARD_GRAVITY
 from model.describe import brief_repr
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import infinite_added_mass
 from model.mooring.system import mooring_state
-from model.structure.matrices import rotor_nacelle
-from model.structure.tower import TOWER_MODES, polynomial
-from model.structure.tower_fe import (
+from model.turbine.structure.matrices import rotor_nacelle
+from model.turbine.structure.tower import TOWER_MODES, polynomial
+from model.turbine.structure.tower_fe import (
     PolynomialFit,
     TowerShapes,
     bending_modes,
@@ -52,7 +52,7 @@ from model.structure.tower_fe import (
     fit_polynomials,
     with_modes,
 )
-from model.structure.turbine import TurbineStructure, platform_matrices
+from model.turbine.structure.turbine import TurbineStructure, platform_matrices
 
 _PARTS = ("always", "platform", "structure", "rigid rotor")  # of the account of inputs
 _MODES = {  # label, and name of the polynomial in ElastoDyn's tower file

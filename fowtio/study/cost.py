@@ -8,14 +8,14 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.study.form import Form, FormTable, Value, defaults_of, entries, entry, read_form
-from fowtio.study.kinds import TEXT, choice, number
-from model.design.anchors import DRAG_SOILS, PILE_SOILS, SAFETY
-from model.design.cost import PlateLayout, Prices
-from model.design.energy import Finance
-from model.design.families import semisubmersible
-from model.design.hull import STEEL_DENSITY, Hull
-from model.design.lines import LineType, Water
+from fowtio.study.forms.form import Form, FormTable, Value, defaults_of, entries, entry, read_form
+from fowtio.study.forms.kinds import TEXT, choice, number
+from model.sizing.anchors import DRAG_SOILS, PILE_SOILS, SAFETY
+from model.sizing.cost import PlateLayout, Prices
+from model.sizing.energy import Finance
+from model.sizing.families import semisubmersible
+from model.sizing.hull import STEEL_DENSITY, Hull
+from model.sizing.lines import LineType, Water
 
 _LENGTH, _PLAIN, _KG = number("m", above=0), number(above=0), number("EUR/kg", above=0)
 _EUR = number("EUR", minimum=0)

@@ -7,11 +7,11 @@ from math import degrees, remainder, tau
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import LoadCase, Operation
-from fowtio.deck.deck import Deck
-from fowtio.deck.inflowwind import HubWind
 from fowtio.errors import FormatError
-from model.aero.aerodynamics import Parked
+from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.inflowwind import HubWind
 from model.environment.sea import SeaState
+from model.turbine.aero.aerodynamics import Parked
 
 _SLOW_IDLING = 85.0  # deg of blade pitch; at 80°, the NREL 5 MW rotor has a tip-speed ratio of 0.24
 

@@ -9,9 +9,9 @@ from itertools import combinations
 from math import dist
 from pathlib import Path
 
-from fowtio.deck.farm import FARM_SUFFIX, FarmDeck, read_farm_deck
-from fowtio.study.form import Contents, FormTable, Value, entries, entry
-from fowtio.study.kinds import FILE, TEXT, number
+from fowtio.formats.deck.farm import FARM_SUFFIX, FarmDeck, read_farm_deck
+from fowtio.study.forms.form import Contents, FormTable, Value, entries, entry
+from fowtio.study.forms.kinds import FILE, TEXT, number
 from fowtio.study.load_cases import TURBULENCE
 
 _SAME_PLACE = 1.0  # m between two floaters

@@ -13,18 +13,18 @@ import numpy as np
 
 from fowtio.analysis.load_case import SAME_SPEED, Operation
 from fowtio.atomic import write_file
-from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import FormatError, FowtioError
+from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.linearisation import WIND_SPEED, has_free_generator
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.text import find_file, find_paths, read_lines
-from fowtio.study.case import STUDY_FILE, LinearisationEntry
 from fowtio.study.deck_case import deck_load_case
+from fowtio.study.forms.writing import form_text
 from fowtio.study.load_cases import FROM_DECK, load_case_row
-from fowtio.study.writing import form_text
-from model.aero.performance import operating_schedule, rotor_performance
+from fowtio.study.study_file import STUDY_FILE, LinearisationEntry
 from model.environment.sea import SeaState
+from model.turbine.aero.performance import operating_schedule, rotor_performance
 
 _USUAL_POWER = 0.45  # coefficient of a rotor at rated wind
 TURBULENCE = "B"  # IEC class of load cases whose turbulence the deck does not give
@@ -146,7 +146,7 @@ def find_linearisations(
         else:
             deck = _deck_of(pattern, location)
             entries.append(LinearisationEntry(wind_speed=speed, files=files, deck=deck))
-            count = f"{len(files)} file{'s' * (len(files) > 1)}"
+            count = f"{len(files)} files" if len(files) > 1 else "1 file"
             made = f", made by {deck.name}" if deck else ""
             notes.append(f"linearisation at {speed:g} m/s: {count} {pattern}{made}")
     order = np.argsort([entry.wind_speed for entry in entries], kind="stable")

@@ -19,7 +19,7 @@ from fowtio.formats.metocean.columns import (
     split_heading,
 )
 from fowtio.formats.text import is_number, number, read_lines
-from fowtio.study.form import REQUIRED, Form, read_table
+from fowtio.study.forms.form import REQUIRED, Form, read_table
 from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, TURBULENCE, parse_load_cases
 from fowtio.study.scatter_matrix import Rows, is_scatter_matrix, scatter_rows
 from fowtio.study.site import Site
@@ -284,7 +284,7 @@ class _Columns:
         total = sum(by_case.values())
         marked = unit == "%" or any(cell.endswith("%") for cell in cells)
         whole = 100.0 if marked or (not unit and total > 2) else 1.0
-        text = f"{total:.4g}" + " %" * (whole == 100)
+        text = f"{total:.4g} %" if whole == 100 else f"{total:.4g}"
         if total > whole * (1 + _ROUNDING):
             hint = "Divide counts by their sum"
             raise self._error("probabilities that add up to at most 1 or 100 %", text, hint)

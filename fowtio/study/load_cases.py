@@ -10,15 +10,15 @@ from typing import Any
 import numpy as np
 
 from fowtio.analysis.load_case import EXTREME, LoadCase
-from fowtio.deck.deck import read_deck
 from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.text import number as read_number
 from fowtio.formats.text import read_lines
-from fowtio.study.form import Contents, FormTable, Value
-from fowtio.study.kinds import TEXT, Kind, choice, number, opened
-from model.aero.aerodynamics import Parked
+from fowtio.study.forms.form import Contents, FormTable, Value
+from fowtio.study.forms.kinds import TEXT, Kind, choice, number, opened
 from model.environment.current import Current
 from model.environment.sea import KINDS, SeaState
+from model.turbine.aero.aerodynamics import Parked
 
 TURBULENCE_CLASSES = ("A+", "A", "B", "C")
 FROM_REFERENCE = "reference"  # as a spectrum: that of the recorded wave elevation

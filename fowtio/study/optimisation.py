@@ -13,22 +13,22 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import FowtioError
 from fowtio.formats.text import find_file, is_number
 from fowtio.formats.text import number as read_number
-from fowtio.study.case import SETTINGS, Options
 from fowtio.study.cost import CostFile, read_cost
-from fowtio.study.form import Contents, Form, FormTable, Value, entries, entry, read_form
-from fowtio.study.hull import hull_dimensions
-from fowtio.study.kinds import FILE, FLAG, TEXT, WORDS, Kind, choice, nearest, number, numbers
+from fowtio.study.forms.form import Contents, Form, FormTable, Value, entries, entry, read_form
+from fowtio.study.forms.kinds import FILE, FLAG, TEXT, WORDS, Kind, choice, nearest, number, numbers
+from fowtio.study.hull.file import hull_dimensions
 from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, parse_load_cases
 from fowtio.study.site import Site, load_site
+from fowtio.study.study_file import SETTINGS, Options
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
-from model.design.quantities import LIFE, check_name, level_of
-from model.design.space import DIMENSIONS, DesignVariable
-from model.drag.linearisation import DRAG_MODELS
 from model.dynamics.settings import DEL_METHODS, Settings
+from model.environment.metocean.bins import binned_states
 from model.environment.sea import SeaState, shortest_period
+from model.hydro.drag.linearisation import DRAG_MODELS
 from model.loads.sn_curves import ENVIRONMENTS
-from model.metocean.bins import binned_states
+from model.sizing.quantities import LIFE, check_name, level_of
+from model.sizing.space import DIMENSIONS, DesignVariable
 
 METHODS = ("ga", "nsga2", "grid")
 TURBINES = ("dtu10mw", "nrel5mw", "iea15mw", "iea22mw")
@@ -421,7 +421,7 @@ def site_cases(site: Site) -> list[tuple[LoadCase, float]]:
             period = max(period, 1.001 * shortest_period(height))
             for k, (heading, part, wind) in enumerate(site.directions):
                 case = LoadCase(
-                    name=f"u{speed:.1f}h{height:.1f}" + f"-{k + 1}" * (k > 0),
+                    name=f"u{speed:.1f}h{height:.1f}" + (f"-{k + 1}" if k else ""),
                     wind_speed=float(speed),
                     wind_heading=wind,
                     turbulence=site.turbulence,

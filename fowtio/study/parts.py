@@ -9,11 +9,11 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.study.form import Contents, FormTable, Value, entries, entry
-from fowtio.study.kinds import FILE, FLAG, TEXT, Kind, choice, number, numbers
+from fowtio.study.forms.form import Contents, FormTable, Value, entries, entry
+from fowtio.study.forms.kinds import FILE, FLAG, TEXT, Kind, choice, number, numbers
 from model.conventions import PLATFORM_DOFS
-from model.rotor.schedule import TORQUE_LAWS
-from model.strip.members import FaceDrag, Joint, Members, StripMember
+from model.hydro.strip.members import FaceDrag, Joint, Members, StripMember
+from model.turbine.control.schedule import TORQUE_LAWS
 
 
 def vector(size: int, unit: str) -> Kind:
@@ -169,7 +169,8 @@ class Parts:
     def names(self) -> list[str]:
         """Names in the study file of the given values that change the model."""
         items: list[Value | FormTable] = [*entries(Parts), MEMBERS]
-        items += [COEFFICIENTS] * any(c.value is not None for c in self.coefficients)
+        if any(c.value is not None for c in self.coefficients):
+            items.append(COEFFICIENTS)
         return [i.name for i in items if getattr(self, i.key) is not None and i.key != "tower_tube"]
 
 

@@ -10,8 +10,8 @@ import numpy as np
 
 from fowtio.formats.series.channels import WAVE, ChannelName
 from fowtio.formats.series.record import MEAN_REMOVED, MIN_SAMPLES, ZEROED, RecordSetup, read_record
-from fowtio.study.form import Contents, FormTable, Value, defaults_of, entries, entry
-from fowtio.study.kinds import FILE, FILES, TEXT, Kind, choice, number, numbers
+from fowtio.study.forms.form import Contents, FormTable, Value, defaults_of, entries, entry
+from fowtio.study.forms.kinds import FILE, FILES, TEXT, Kind, choice, number, numbers
 from fowtio.study.load_cases import FROM_REFERENCE
 from model.timeseries.measurement import wave_spectrum
 

@@ -7,13 +7,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from fowtio.atomic import write_file
-from fowtio.study.form import Contents, Form, FormTable, Value, entries, entry, read_form
-from fowtio.study.kinds import TEXT, choice, number
+from fowtio.study.forms.form import Contents, Form, FormTable, Value, entries, entry, read_form
+from fowtio.study.forms.kinds import TEXT, choice, number
+from fowtio.study.forms.writing import form_text
 from fowtio.study.load_cases import TURBULENCE_CLASSES, turbulence_kind
-from fowtio.study.writing import form_text
 from model.describe import brief_repr
-from model.metocean.contours import wind_factor
-from model.metocean.joint_distribution import (
+from model.environment.metocean.contours import wind_factor
+from model.environment.metocean.joint_distribution import (
     FAMILIES,
     FORMS,
     WIND,

@@ -13,12 +13,11 @@ from scipy.stats import kurtosis
 
 from fowtio.alerts import PASS, concerning, has_errors
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import OperatingPoints, as_assembly
+from fowtio.analysis.load_case_points import OperatingPoints, as_assembly
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.checks import loads_alerts
-from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError, ModelError
+from fowtio.formats.deck.deck import Deck
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.turbsim import read_turbsim
 from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
@@ -26,6 +25,7 @@ from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import entry_point, log
+from fowtio.results.checks import loads_alerts
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import mean_error
 from fowtio.validation.evaluation import (

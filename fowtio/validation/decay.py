@@ -8,7 +8,7 @@ from textwrap import shorten
 import numpy as np
 
 from fowtio.alerts import PASS
-from fowtio.analysis.assembly import OperatingPoints, steady_case
+from fowtio.analysis.load_case_points import OperatingPoints, steady_case
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.errors import ModelError
 from fowtio.formats.series.channels import NOTE, ChannelFinding

@@ -266,7 +266,8 @@ def _spectra_figure(comparison: SpectralValidation, names: Sequence[str], label:
         f"s. Spectra with 95 % bounds ({estimate.degrees_of_freedom:.0f} degrees of freedom)."
     )
     title = f"Response spectra: {label}"
-    label += " spectra" * (comparison.kind == WAVES)
+    if comparison.kind == WAVES:
+        label += " spectra"
     return _drawing(comparison, label, title, caption, _panels(comparison, names, panel))
 
 
@@ -317,7 +318,7 @@ def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Dra
 
     def panel(k: int, unit: str, factor: float) -> Panel:
         channel = comparison.channels[k]
-        correlation = [channel.correlation] * (comparison.kind != WAVES)
+        correlation = [] if comparison.kind == WAVES else [channel.correlation]
         correlation.append(channel.correlation_same_waves)
         found = " and ".join(f"{c:.3f}" for c in correlation if np.isfinite(c))
         curves = [

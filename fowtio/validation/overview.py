@@ -64,7 +64,7 @@ def tolerances(cases: Sequence[Case]) -> Table | None:
 
 
 def _name(case: Case) -> str:
-    return case.title + " (calibration)" * (case.use == CALIBRATION)
+    return f"{case.title} (calibration)" if case.use == CALIBRATION else case.title
 
 
 def _row_and_column(check: Check) -> tuple[str, str]:

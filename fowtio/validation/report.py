@@ -12,7 +12,6 @@ import numpy as np
 
 from fowtio.alerts import FAIL, counted, notes_of
 from fowtio.atomic import atomic_file, slug
-from fowtio.checks import assembly_alerts
 from fowtio.report.document import (
     Block,
     Bullets,
@@ -27,8 +26,9 @@ from fowtio.report.document import (
 from fowtio.report.provenance import input_table, versions
 from fowtio.report.table import Table, columns
 from fowtio.report.workbook import Numbers
+from fowtio.results.checks import assembly_alerts
 from fowtio.results.inputs import input_files, repeat_command
-from fowtio.results.report.assembly import model_contents
+from fowtio.results.report.check_and_modes import model_contents
 from fowtio.results.tables import assumptions, conditions_label
 from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.validation import tables

@@ -8,12 +8,12 @@ from math import inf
 from typing import TypeVar
 
 from fowtio.alerts import PASS, Alert, by_severity, concerning, require_plausible
-from fowtio.analysis.assembly import OperatingPoints
-from fowtio.analysis.study_points import assemble_study
-from fowtio.checks import assembly_alerts
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.errors import CaseError, Problem
-from fowtio.study.case import Study
+from fowtio.results.checks import assembly_alerts
+from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Reference
+from fowtio.study.study_file import Study
 from fowtio.validation.comparison import validate
 from fowtio.validation.decay import DecayComparison, compare_decay
 from fowtio.validation.reference.records import check_recorded_sea

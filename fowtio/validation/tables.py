@@ -45,7 +45,9 @@ def summary(cases: Sequence[Case]) -> Table:
         for stages in ((RAO,), (PREDICTION, DECAY), (REPLAY,)):
             c = largest(c for c in case.checks if c.stage in stages)
             errors.append(f"{error_text(c)} %, {c.label} {c.channel}" if c else "–")
-        verdict = verdict_of([case]) + " (reference data)" * case.has_errors
+        verdict = verdict_of([case])
+        if case.has_errors:
+            verdict += " (reference data)"
         rows.append((case.title, case.use, verdict, *counts, *errors))
     headings = columns(
         "Case | Use | Verdict | Pass [:.0f] | Inconclusive [:.0f] | Fail [:.0f]",
@@ -85,7 +87,8 @@ def channel_tables(comparison: Validation) -> tuple[Table, ...]:
     if comparison.kind == TABLE:
         note = "Both statistics are those of the frequency range of the table."
     else:
-        note += " Means are relative to the zero of the records." * bool(comparison.reference.zero)
+        if comparison.reference.zero:
+            note += " Means are relative to the zero of the records."
     note += " Negligible values and differences have no error."
     tables = [rao_table(comparison), _statistics(comparison, PREDICTION, note)]
     if isinstance(comparison, SpectralValidation):
@@ -130,7 +133,9 @@ def _statistics(comparison: Validation, stage: str, note: str) -> Table:
         own = [c for c in channel.checks if c.stage == stage and not c.negligible]
         found = worst(c.verdict for c in own)
         labels = [c.label for c in own if c.verdict == found]
-        return found + f": {', '.join(labels)}" * (len(labels) < len(own)) if own else "negligible"
+        if not own:
+            return "negligible"
+        return f"{found}: {', '.join(labels)}" if len(labels) < len(own) else found
 
     cells = dict(_CHANNEL)
     for quantity, label in {c.quantity: c.label for c in checks.values()}.items():
@@ -218,7 +223,8 @@ def provenance(comparison: Validation) -> list[tuple[str, str]]:
     )
     length = f"{comparison.duration:.0f} s at a time step of {comparison.step:.3g} s"
     rows = {
-        "Files": ", ".join(map(file_name, comparison.files)) + f", sheet {r.sheet}" * bool(r.sheet),
+        "Files": ", ".join(map(file_name, comparison.files))
+        + (f", sheet {r.sheet}" if r.sheet else ""),
         "File header": shorten(comparison.description, 300),
         "Froude scale": (r.scale, r.density_ratio) != (1, 1)
         and f"1:{r.scale:g}, density ratio {r.density_ratio:g}",

@@ -259,8 +259,8 @@ class _Stacked(Force):
     designs: Sequence[Force]
 
     def static(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-        each = [force.static(x[None]) for force, x in zip(self.designs, position, strict=True)]
-        loads, stiffness = zip(*each, strict=True)
+        by_design = [force.static(x[None]) for force, x in zip(self.designs, position, strict=True)]
+        loads, stiffness = zip(*by_design, strict=True)
         return np.reshape(loads, position.shape), np.reshape(stiffness, (*position.shape, -1))
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
@@ -322,9 +322,9 @@ class ConstantMatrices(Force):
         arrays = {key: np.zeros(shapes[key]) if v is None else v for key, v in given.items()}
         vars(self).update(arrays, name=name, dofs=tuple(dofs), source=source)
         for key, shape in shapes.items():
-            if (found := np.shape(arrays[key])) != shape:
+            if (actual := np.shape(arrays[key])) != shape:
                 raise ValueError(
-                    f"force {name!r}: {key} has shape {found}, expected {shape} for {self.dofs}"
+                    f"force {name!r}: {key} has shape {actual}, expected {shape} for {self.dofs}"
                 )
         freeze(self, **shapes)
 

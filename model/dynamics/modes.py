@@ -105,9 +105,13 @@ def damped_modes(
     elastic = np.logical_or.outer(*2 * [np.isin(dofs, lagged)])
 
     def split(z: np.ndarray, omega: np.ndarray) -> Matrices:
-        each = omega[:, None, None]
-        inertia = np.where(elastic, mass, (stiffness - z.real) / each**2)
-        return inertia, z.imag / each, np.where(elastic, z.real + each**2 * mass, stiffness)
+        frequency = omega[:, None, None]
+        inertia = np.where(elastic, mass, (stiffness - z.real) / frequency**2)
+        return (
+            inertia,
+            z.imag / frequency,
+            np.where(elastic, z.real + frequency**2 * mass, stiffness),
+        )
 
     def without_memory(omega: np.ndarray) -> Matrices:
         assert feedback is not None
@@ -194,18 +198,20 @@ def _tracked_modes(
         if not len(left):
             break
         current = matrices(omega[left])
-        found, vectors, close = _inverse_iteration(current, value[left], shape[:, left], weight)
-        value[left[close]], shape[:, left[close]] = found[close], vectors[:, close]
+        eigenvalues, vectors, close = _inverse_iteration(
+            current, value[left], shape[:, left], weight
+        )
+        value[left[close]], shape[:, left[close]] = eigenvalues[close], vectors[:, close]
         solutions = _complex_modes(*(matrix[~close] for matrix in current))
         for k, roots, shapes in zip(left[~close], *solutions, strict=True):
-            found, vectors = _one_per_mode(roots, shapes, weight)
+            eigenvalues, vectors = _one_per_mode(roots, shapes, weight)
             score = _mac(shape, vectors, weight)  # the latest shapes: close modes stay apart
             # The frequency decides between equal shapes. It also excludes distant modes, whose
             # shapes are distorted by matrices that are not those of their own frequency.
-            distance = np.log(_frequency(found) / omega[:, None])
+            distance = np.log(_frequency(eigenvalues) / omega[:, None])
             score -= 0.01 * distance**2 + (distance / 2) ** 4
             if (nearest := _assignment(score)[k]) >= 0:
-                value[k], shape[:, k] = found[nearest], vectors[:, nearest]
+                value[k], shape[:, k] = eigenvalues[nearest], vectors[:, nearest]
         change = _frequency(value) - omega
         with np.errstate(divide="ignore", invalid="ignore"):  # the secant method
             step = np.nan_to_num((tried - omega) / (change - error), nan=1.0).clip(0.2, 2.0)

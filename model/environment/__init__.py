@@ -1,1 +1,1 @@
-"""Sea and wind: dispersion, spectra, particle kinematics, turbulence over the rotor."""
+"""Sea, wind and current, and their joint distributions at a site."""

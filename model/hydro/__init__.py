@@ -1,1 +1,1 @@
-"""Potential flow: radiation, first-order excitation and quadratic transfer functions (QTFs)."""
+"""Wave loads: potential flow with its QTFs, strip theory and Morison drag."""

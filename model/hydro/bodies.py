@@ -134,8 +134,8 @@ def superposed_qtf(parts: Sequence[QTF], crests: NDArray, depth: float, gravity:
         if part.transfer is not None:
             one = wave_phase(crest, heading, k)[..., None] * weights
             other = one if part.sums else one.conj()
-            own = np.array([part.at_heading(part.transfer, angle) for angle in heading])
-            transfers.append(np.einsum("pai,pijd,pbj->pabd", one, own, other, optimize=True))
+            of_part = np.array([part.at_heading(part.transfer, angle) for angle in heading])
+            transfers.append(np.einsum("pai,pijd,pbj->pabd", one, of_part, other, optimize=True))
     transfer = np.sum(transfers, axis=0) if transfers else None
     return replace(
         first, omega=omega, heading=heading, mean=np.sum(means, axis=0), transfer=transfer

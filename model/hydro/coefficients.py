@@ -165,11 +165,11 @@ def with_members(hydro: HydroCoefficients, members: InertiaElements) -> HydroCoe
         raise ValueError("members are added once, to coefficients with excitation about the origin")
     mass = added_mass_of(members)
     volume = (hydro.volume or 0.0) + members.volume
-    own = np.zeros(3) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy
+    hull_centre = np.zeros(3) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy
     centre = (
-        ((hydro.volume or 0.0) * own + members.volume * members.centre) / volume
+        ((hydro.volume or 0.0) * hull_centre + members.volume * members.centre) / volume
         if volume > 0
-        else own
+        else hull_centre
     )
 
     def heavier(matrix):

@@ -1,4 +1,4 @@
-"""Added mass and wave force of members outside the potential flow; `model.strip` builds them."""
+"""Added mass and wave force of members outside the potential flow; `strip` builds them."""
 
 from __future__ import annotations
 

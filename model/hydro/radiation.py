@@ -137,10 +137,13 @@ def radiation_consistency(hydro: HydroCoefficients) -> RadiationConsistency:
     gap = _deviation(weight, estimate, reference)
     mean = np.tensordot(weight, hydro.added_mass, axes=1)
     change = _deviation(weight, hydro.added_mass, mean)
-    own = np.abs(np.diag(infinite))
+    infinite_diagonal = np.abs(np.diag(infinite))
     # The yaw added mass of a body of revolution is rounding error.
-    own = np.maximum(own, 1e-9 * np.repeat([own[:3].max(), own[3:].max()], 3))
-    radiates = change > _SIGNIFICANT * np.sqrt(np.outer(own, own))
+    infinite_diagonal = np.maximum(
+        infinite_diagonal,
+        1e-9 * np.repeat([infinite_diagonal[:3].max(), infinite_diagonal[3:].max()], 3),
+    )
+    radiates = change > _SIGNIFICANT * np.sqrt(np.outer(infinite_diagonal, infinite_diagonal))
     return RadiationConsistency(
         infinite=infinite,
         spread=_deviation(weight, estimate, infinite),

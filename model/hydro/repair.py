@@ -180,9 +180,9 @@ def _asymmetry(tables: Tables) -> None:
 
 def _neighbours(count: int, side: int) -> NDArray:
     """Return the 2 * side indices nearest to each of `count` indices, without itself."""
-    own = np.arange(count)[:, None]
-    window = np.clip(own - side, 0, count - 2 * side - 1) + np.arange(2 * side)
-    return window + (window >= own)
+    itself = np.arange(count)[:, None]
+    window = np.clip(itself - side, 0, count - 2 * side - 1) + np.arange(2 * side)
+    return window + (window >= itself)
 
 
 def _departure(omega: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:

@@ -108,11 +108,11 @@ def _force_spectra(
             sum(drift.pairs(waves[..., a, :]) * waves[..., None, b, :] for a, b in pairs)
         )
         products = kernel.products.reshape(j, -1, d * d).view(float)
-        found = np.moveaxis(energy, -2, 0).reshape(j, -1, waves.shape[-1]) @ products
-        found = np.ascontiguousarray(found.swapaxes(0, 1)).view(complex)
-        found *= (4 if drift.sums else 8) * drift.step
-        found = found.reshape(*waves.shape[:-2], j, d, d)
-        between = (1 - weight) * found[..., at, :, :] + weight * found[..., at + 1, :, :]
+        summed = np.moveaxis(energy, -2, 0).reshape(j, -1, waves.shape[-1]) @ products
+        summed = np.ascontiguousarray(summed.swapaxes(0, 1)).view(complex)
+        summed *= (4 if drift.sums else 8) * drift.step
+        summed = summed.reshape(*waves.shape[:-2], j, d, d)
+        between = (1 - weight) * summed[..., at, :, :] + weight * summed[..., at + 1, :, :]
         rows = kernel.dofs
         out[..., rows[:, None], rows] += between * inside[:, None, None]
     return out

@@ -21,12 +21,12 @@ from model.dynamics.solve import to_input
 from model.environment.airy import wavenumber
 from model.mooring.channels import fairlead_channels
 from model.mooring.dynamic import nonlinear_variance_factor
-from model.rotor.response import ROTOR_SIGNALS
-from model.structure.frame import displaced_point
-from model.structure.interface import LinearTurbine
-from model.structure.tower import TOWER_MODES
 from model.system.assemble import MeanPosition, System, to_platform
 from model.system.response import Response
+from model.turbine.control.response import ROTOR_SIGNALS
+from model.turbine.structure.frame import displaced_point
+from model.turbine.structure.interface import LinearTurbine
+from model.turbine.structure.tower import TOWER_MODES
 
 MOTION_CHANNELS = {
     "surge": ("PtfmSurge", "m"),
@@ -497,8 +497,8 @@ def spectra_by_cause(
     spectra = response.excitation.stacked(transfer.shape[-2])
     parts = np.zeros((2, *transfer.shape[:-2], transfer.shape[-1]))
     for k in range(transfer.shape[-2]):  # one input at a time stays in the processor's cache
-        own = transfer[..., k, :]
-        parts[int(k >= m)] += (own.real**2 + own.imag**2) * spectra[..., k, None, :]
+        to_input = transfer[..., k, :]
+        parts[int(k >= m)] += (to_input.real**2 + to_input.imag**2) * spectra[..., k, None, :]
     waves, wind = parts.swapaxes(-2, -1)
     return waves + channels.incoherent, wind + channels.turning
 
@@ -533,10 +533,10 @@ def motion_from_channels(
 
     Motions that were not recorded are taken as zero, and channels other than motions are ignored.
     """
-    own = tuple(d for d in (*PLATFORM_DOFS, *TOWER_MODES[::2]) if d in dofs)
-    channels = tuple(MOTION_CHANNELS[dof][0] for dof in own)
-    rows = reindex(outputs.select(channels).position, tuple(dofs), own)
-    return reindex(reindex(np.linalg.pinv(rows), own, tuple(dofs), 0), channels, tuple(names))
+    measured = tuple(d for d in (*PLATFORM_DOFS, *TOWER_MODES[::2]) if d in dofs)
+    channels = tuple(MOTION_CHANNELS[dof][0] for dof in measured)
+    rows = reindex(outputs.select(channels).position, tuple(dofs), measured)
+    return reindex(reindex(np.linalg.pinv(rows), measured, tuple(dofs), 0), channels, tuple(names))
 
 
 def _turbine_outputs(system: System, mean: MeanPosition, turbine: LinearTurbine) -> LinearOutputs:

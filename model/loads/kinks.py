@@ -13,7 +13,7 @@ from model import fourier
 from model.loads.extremes import hermite_ratio
 from model.loads.synthesis import SAMPLES_PER_UPCROSSING
 from model.mooring.quasi_static import LEVELS
-from model.rotor.cycles import record_damage
+from model.turbine.control.cycles import record_damage
 
 _SAMPLES = 2**16  # 2,700 upcrossings of the mean, of which 30 reach three standard deviations
 

@@ -116,21 +116,21 @@ def cable_loads(
         curvature = _curvature(mesh, motion, grid, response, weights, duration)
         tension = _on_grid(_tension(system, mesh, motion, grid), grid, response)
         for k in mesh.lines[system.cables[mesh.lines]]:
-            own = mesh.line == k
-            at_nodes = _between(mesh, k, mesh.arc[own])
+            on_cable = mesh.line == k
+            at_nodes = _between(mesh, k, mesh.arc[on_cable])
             spectra = _cross_spectra(np.tensordot(at_nodes, tension, 1)[:, None], response)
             moments, mean = (spectra[:, 0, 0] @ weights).T, at_nodes @ mesh.tension
             extreme = _extreme(moments, duration)
             loads = CableLoads(
                 line=int(k),
-                arc=mesh.arc[own],
-                position=mesh.position[: len(own)][own],
+                arc=mesh.arc[on_cable],
+                position=mesh.position[: len(on_cable)][on_cable],
                 tension=mean,
                 tension_std=np.sqrt(moments[0]),
                 tension_max=mean + extreme,
                 tension_min=mean - extreme,
-                curvature=curvature[0, own],
-                curvature_max=curvature[1, own],
+                curvature=curvature[0, on_cable],
+                curvature_max=curvature[1, on_cable],
                 converged=mesh.converged,
             )
             out.append(loads)
@@ -191,12 +191,12 @@ def _extreme(moments: np.ndarray, duration: float) -> np.ndarray:
 
 def _between(mesh: Mesh, line: int, arc: np.ndarray) -> np.ndarray:
     """Return the weights (k, e) that interpolate from the elements to k places on one line."""
-    own = np.flatnonzero(mesh.line[mesh.first] == line)
-    middle = mesh.arc[mesh.first[own]] + mesh.unstretched[own] / 2
+    on_line = np.flatnonzero(mesh.line[mesh.first] == line)
+    middle = mesh.arc[mesh.first[on_line]] + mesh.unstretched[on_line] / 2
     out = np.zeros((len(arc), len(mesh.first)))
-    below = np.clip(np.searchsorted(middle, arc) - 1, 0, len(own) - 2)
+    below = np.clip(np.searchsorted(middle, arc) - 1, 0, len(on_line) - 2)
     part, rows = (arc - middle[below]) / np.diff(middle)[below], np.arange(len(arc))
-    out[rows, own[below]], out[rows, own[below + 1]] = 1 - part, part
+    out[rows, on_line[below]], out[rows, on_line[below + 1]] = 1 - part, part
     return out
 
 

@@ -24,8 +24,8 @@ from model.dynamics.motion import as_real
 from model.frequencies import resampling_weights
 from model.hydro.slow_drift import DriftingSea
 from model.loads.channels import LinearOutputs, about_mean, channel_rows, channel_transfer
-from model.rotor.cumulants import ThrustCumulants
 from model.system.response import Response
+from model.turbine.control.cumulants import ThrustCumulants
 
 _EVERY = 2  # of the frequencies of slow drift: moments need fewer than variances
 _MINIMUM_ENERGY = 1.5e-2  # of the largest value of the wave spectrum
@@ -119,8 +119,8 @@ def _drift_cumulants(
     for k, band in enumerate(bands):
         forces = transfer[band[0] : band[-1] + 1, band[0] : band[-1] + 1]
         if drag is not None:
-            own = drag if drag.force.ndim == 2 else batch.take(drag, k)
-            forces = forces + own.at(grid[band]).transfer
+            case_drag = drag if drag.force.ndim == 2 else batch.take(drag, k)
+            forces = forces + case_drag.at(grid[band]).transfer
         amplitude = np.sqrt(2 * step * spectra[k, band]).astype(np.float32)
         forces = forces * (amplitude[:, None] * amplitude)[..., None]
         out[:, k, moved] = _cumulants(to_force[k], forces, waves[k][:, band] * amplitude)

@@ -16,9 +16,9 @@ from model.dynamics.dofs import reindex
 from model.frequencies import band_edges, integration_weights
 from model.loads.channels import LinearOutputs, channel_response, channel_rows, response_spectra
 from model.loads.periodic import Harmonics
-from model.structure.interface import LinearTurbine
-from model.structure.kinematics import ROOT_CHANNELS
 from model.system.response import Response
+from model.turbine.structure.interface import LinearTurbine
+from model.turbine.structure.kinematics import ROOT_CHANNELS
 
 _NEGLIGIBLE = 2e-3  # probability of a frequency of the grid, over the largest of that harmonic
 

@@ -11,8 +11,8 @@ from model.dynamics.dofs import of_platform
 from model.loads.channels import LinearOutputs, force_outputs, join_outputs, make_outputs
 from model.mooring.channels import anchor_channels
 from model.mooring.system import MooringState
-from model.structure.turbine import TurbineStructure
 from model.system.assemble import MeanPosition, System
+from model.turbine.structure.turbine import TurbineStructure
 
 
 @dataclass(frozen=True, kw_only=True)

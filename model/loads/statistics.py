@@ -48,9 +48,9 @@ from model.loads.resultants import (
 from model.loads.rotating import RotatingLoads
 from model.loads.synthesis import range_factor
 from model.mooring.quasi_static import LEVELS
-from model.rotor.response import THRUST
 from model.system.closed_loop import RotorSimulation
 from model.system.response import Response
+from model.turbine.control.response import THRUST
 
 ESTIMATES = ("mean", "std", "equivalent", "maximum", "minimum")
 """The attributes of `Statistics` that have a standard error, in the order of its last axis."""
@@ -244,56 +244,78 @@ def statistics(
     spectra : (..., e, n) array, optional
         The `channel_spectra` of the outputs `with_projections`, if they are known.
     """
-    extended, rows = with_projections(outputs), projection_rows(outputs)
+    # Resultants are made from projections of their vectors, which are treated as further channels.
+    extended = with_projections(outputs)
+    rows = projection_rows(outputs)
     omega = response.excitation.omega
-    added, periodic = np.zeros((len(rows), len(omega))), None
+    periodic = rotating.periodic if rotating else None
+
+    # Spectral moments. Unless cycles are counted, they need no spectrum of each channel.
+    by_rotation = np.zeros((len(rows), len(omega)))
     if rotating is not None:
-        added, periodic = rows**2 @ rotating.spectra.swapaxes(-1, -2), rotating.periodic
+        by_rotation = rows**2 @ rotating.spectra.swapaxes(-1, -2)
     if counted and spectra is None:
         spectra = channel_spectra(extended, response)
-    if spectra is not None:
-        spectra = np.maximum(spectra, 0.0) + added
-        moments, spectra = stress_moments(spectra, omega), spectra if counted else None
+    if spectra is None:
+        moments = np.maximum(channel_moments(extended, response), 0.0)
+        moments = moments + stress_moments(by_rotation, omega)
     else:
-        moments = np.maximum(channel_moments(extended, response), 0.0) + stress_moments(
-            added, omega
-        )
-    m0, _, m2, m4 = np.moveaxis(moments, -1, 0)
-    harmonic = response.excitation.regular & (m2**2 > _ONE_FREQUENCY * m0 * m4)
-    skewness, kurtosis = channel_shape(extended, response, m0, rotor.cumulants if rotor else None)
-    random = moment_statistics(
-        extended.names,
-        extended.units,
-        channel_mean(extended, response),
-        moments,
-        duration,
-        nonlinearity=np.where(
-            harmonic, CONSTANT_AMPLITUDE, channel_nonlinearity(extended, response)
-        ),
-        shape=(skewness * ~harmonic, kurtosis * ~harmonic),
-    )
-    found = with_periodic(random.select(outputs.names), periodic)
+        spectra = np.maximum(spectra, 0.0) + by_rotation
+        moments = stress_moments(spectra, omega)
+    if not counted:
+        spectra = None
+
+    random = _random_statistics(extended, response, moments, duration, rotor)
+    channels = with_periodic(random.select(outputs.names), periodic)
     if spectra is not None:
-        own = spectra[..., : len(outputs.names), :]
-        factor = range_factor(own, omega, found.exponent, periodic, found.nonlinearity)
+        of_channels = spectra[..., : len(outputs.names), :]
+        factor = range_factor(
+            of_channels, omega, channels.exponent, periodic, channels.nonlinearity
+        )
         if rotor is not None:  # `_with_rotor` scales Dirlik's DEL to the count of the simulation
-            factor[..., np.isin(found.names, np.delete(ROTOR_CHANNELS, THRUST))] = 1.0
-        found = with_range_factor(found, factor)
+            factor[..., np.isin(channels.names, np.delete(ROTOR_CHANNELS, THRUST))] = 1.0
+        channels = with_range_factor(channels, factor)
     if response.restoring is not None and response.restoring.kinked is not None:
         ends = response.force_channels[0].names
         tensions = reindex(response.restoring.kinked, ends, outputs.names, -2)
-        found = _with_kinks(found, tensions, spectra, omega)
+        channels = _with_kinks(channels, tensions, spectra, omega)
+
     projected = periodic.combined(rows) if periodic else None
     resultants = [
         _resultant(name, random, projected, spectra, omega) for name in resultant_names(outputs)
     ]
-    found = join([found, *resultants])
-    return found if rotor is None else _with_rotor(found, rotor)
+    linear = join([channels, *resultants])
+    return linear if rotor is None else _with_rotor(linear, rotor)
+
+
+def _random_statistics(
+    outputs: LinearOutputs,
+    response: Response,
+    moments: np.ndarray,
+    duration: float,
+    rotor: RotorSimulation | None,
+) -> Statistics:
+    """Return the statistics of channels with moments (..., c, 4), without their periodic loads."""
+    m0, _, m2, m4 = np.moveaxis(moments, -1, 0)
+    skewness, kurtosis = channel_shape(outputs, response, m0, rotor.cumulants if rotor else None)
+    # The response to a regular wave has one amplitude, not Rayleigh's distribution of them.
+    harmonic = response.excitation.regular & (m2**2 > _ONE_FREQUENCY * m0 * m4)
+    nonlinearity = np.where(harmonic, CONSTANT_AMPLITUDE, channel_nonlinearity(outputs, response))
+    return moment_statistics(
+        outputs.names,
+        outputs.units,
+        channel_mean(outputs, response),
+        moments,
+        duration,
+        nonlinearity=nonlinearity,
+        shape=(skewness * ~harmonic, kurtosis * ~harmonic),
+    )
 
 
 def channel_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
     """Return the PSDs (..., c, n) of channels, with few load cases in memory at a time."""
-    parts, size = [response], math.ceil(_CHUNK / response.motion.shape[-2])
+    size = math.ceil(_CHUNK / response.motion.shape[-2])
+    parts = [response]
     if response.motion.ndim > 3 and outputs.mean.ndim == 1:
         parts = [response.take(slice(k, k + size)) for k in range(0, len(response.motion), size)]
     spectra = [response_spectra(channel_response(outputs, part), part) for part in parts]
@@ -331,7 +353,8 @@ def _with_kinks(
 
     Channels whose tensions are all zero remain as they are; see `model.loads.kinks`.
     """
-    above, below, std = linear.extreme.copy(), linear.extreme_below.copy(), linear.std
+    std = linear.std
+    above, below = linear.extreme.copy(), linear.extreme_below.copy()
     factor = np.ones(std.shape)
     for k in map(tuple, np.argwhere(tensions.any(axis=-1) & (std > 0))):
         lowest, highest = np.interp([-below[k], above[k]], LEVELS * std[k], tensions[k])
@@ -369,7 +392,8 @@ def moment_statistics(
     The arguments are the attributes of `Statistics`; `shape` holds skewness and kurtosis.
     `model.loads.fatigue.stress_moments` gives the moments of a PSD.
     """
-    std, rate = np.sqrt(moments[..., 0]), upcrossing_rate(moments[..., 0], moments[..., 2])
+    std = np.sqrt(moments[..., 0])
+    rate = upcrossing_rate(moments[..., 0], moments[..., 2])
     mean, nonlinearity, skewness, kurtosis = (
         np.full(std.shape, a) for a in (mean, nonlinearity, *shape)
     )
@@ -525,6 +549,7 @@ def _resultant(
         around = with_range_factor(
             around, directional_factors(searched_directions(), cross, factors)
         )
+    # σ is that of the principal direction; DEL and extreme each have their own worst direction.
     principal = around.std.argmax(axis=-1, keepdims=True)
     mean = np.linalg.norm(sampled.mean[..., :2], axis=-1, keepdims=True)
     return replace(

@@ -31,7 +31,7 @@ from model.loads.fatigue import (
     stress_moments,
 )
 from model.loads.periodic import Harmonics, refine_peaks
-from model.rotor.cycles import record_damage
+from model.turbine.control.cycles import record_damage
 
 SAMPLES, SAMPLES_HIGH_EXPONENT = 2**12, 2**14  # for 1 % at m = 4 and 2 % at m = 10
 SAMPLES_PER_UPCROSSING = 24  # with 16, the DEL of gravity plus edgewise vibration is 2 % low

@@ -184,7 +184,7 @@ def lines_and_shapes(
         legs[key], meshes[key] = replace(first, lines=lines, **arrays), [s for _, s in group]
     gradient = np.stack([state.tension_gradient, state.anchor_tension_gradient])[None, :, :, None]
     gradient = np.pad(gradient, [(0, 0)] * 4 + [(0, len(heading))])
-    found = PlatformLines(
+    on_platform = PlatformLines(
         omega=omega,
         bands=bands,
         probes=probes,
@@ -192,7 +192,7 @@ def lines_and_shapes(
         legs=legs,
         gradient=gradient,
     )
-    return found, meshes
+    return on_platform, meshes
 
 
 def _fairlead_rates(system: MooringSystem, offset: np.ndarray) -> np.ndarray:
@@ -249,11 +249,11 @@ def _water_shapes(
         return np.zeros((3, len(mesh.position), 0)), np.zeros((len(omega), 0, 0))
     water = _water_displacement(system, mesh, np.r_[omega, coarse], heading)
     sampled = water[:, len(omega) * len(heading) :]
-    found = np.linalg.svd(np.hstack([sampled.real, sampled.imag]), full_matrices=False)[0]
-    found = found[:, : _WATER_SHAPES * len(mesh.lines)]
-    amplitude = found.T @ water[:, : len(omega) * len(heading)]
+    principal = np.linalg.svd(np.hstack([sampled.real, sampled.imag]), full_matrices=False)[0]
+    principal = principal[:, : _WATER_SHAPES * len(mesh.lines)]
+    amplitude = principal.T @ water[:, : len(omega) * len(heading)]
     amplitude = amplitude.reshape(-1, len(omega), len(heading)).swapaxes(0, 1)
-    return found.reshape(3, len(mesh.position), -1), amplitude
+    return principal.reshape(3, len(mesh.position), -1), amplitude
 
 
 def _water_displacement(

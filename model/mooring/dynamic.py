@@ -17,10 +17,10 @@ import scipy
 
 from model.conventions import STANDARD_GRAVITY
 from model.describe import brief_repr
-from model.drag.elements import borgman_coefficients, mean_flow_coefficients
 from model.dynamics import batch
 from model.dynamics.linalg import solve_elementwise
 from model.dynamics.motion import as_real
+from model.hydro.drag.elements import borgman_coefficients, mean_flow_coefficients
 from model.mooring.coupling import FREQUENCIES, Legs, PlatformLines
 
 _ELEMENTWISE = 8  # shapes up to which the equations are solved without pivoting
@@ -265,10 +265,10 @@ def _transfer(
     motion[..., r + np.arange(d), np.arange(d)] = 1.0
     force, imposed = np.zeros((*items, len(omega), rows - r, d), dtype=kind), np.arange(d)
     for k, inner in enumerate(np.split(np.arange(r), np.cumsum(legs.blocks)[:-1])):
-        own = (len(legs.blocks) == 1) | (
+        own_rows = (len(legs.blocks) == 1) | (
             (np.arange(rows - r) % 3 == 2) & (np.arange(rows - r) < f) == k
         )
-        driven, outer = np.r_[np.flatnonzero(own[:f]), imposed[f:]], np.flatnonzero(own)
+        driven, outer = np.r_[np.flatnonzero(own_rows[:f]), imposed[f:]], np.flatnonzero(own_rows)
         follow = -_solve(dynamic(inner, np.r_[inner, r + driven]), len(inner))
         motion[..., inner[:, None], driven] = follow
         if loads:

@@ -164,11 +164,11 @@ class _LinearLines(LinearisedForce):
     def result(self, motion: Motion, coefficients: _LineCoefficients) -> LineResponse:
         lines, drive = self.lines, self._drive(motion)
         spectra = self._spectra(drive)
-        found = line_response(lines, spectra, coefficients.drag)
-        if found.resolved:
-            return found
+        response = line_response(lines, spectra, coefficients.drag)
+        if response.resolved:
+            return response
         probed = np.moveaxis(drive @ in_probes(lines, self.omega).T, -1, 1)
-        return replace(found, error=interpolation_error(lines, found, spectra[0], probed))
+        return replace(response, error=interpolation_error(lines, response, spectra[0], probed))
 
     def _speed(self, motion: Motion) -> np.ndarray:
         covariance = motion.velocity_covariance[:, None]

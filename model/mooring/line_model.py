@@ -69,12 +69,12 @@ def leg_shapes(
     index, (parts, blocks) = np.arange(motions.shape[-1]), _blocks(system, mesh)
     static, leading = np.eye(len(index))[:, free:], []
     for part, count in zip(parts, blocks, strict=True):
-        own = index[np.isin(index % 3, part)]
-        inner, outer = own[own < free], own[own >= free]
+        of_part = index[np.isin(index % 3, part)]
+        inner, outer = of_part[of_part < free], of_part[of_part >= free]
         rows = np.concatenate([matrices, drag[None]])[:, inner]
-        found = _leading_shapes(factors, rows[..., inner], rows[..., outer], count)
-        leading.append(motions[..., inner] @ found[0])
-        static[inner[:, None], outer - free] = found[1]
+        dominant = _leading_shapes(factors, rows[..., inner], rows[..., outer], count)
+        leading.append(motions[..., inner] @ dominant[0])
+        static[inner[:, None], outer - free] = dominant[1]
     moving = [system.point_kind[point] == "vessel" for point, _ in coordinates.held]
     return LegShapes(
         mesh=mesh,
@@ -225,10 +225,12 @@ def _leading_shapes(
     root = np.linalg.cholesky(own[0])  # of the elastic energy
     static = -scipy.linalg.cho_solve((root, True), coupling[0], check_finite=False)
     moved = -solve_combined(factors, own, np.tensordot(factors, coupling, 1))
-    found = root.T @ np.concatenate([*(moved.real - static), *moved.imag], axis=-1)
-    found /= np.maximum(np.linalg.norm(found, axis=0), 1e-150)
+    snapshots = root.T @ np.concatenate([*(moved.real - static), *moved.imag], axis=-1)
+    snapshots /= np.maximum(np.linalg.norm(snapshots, axis=0), 1e-150)
     largest = len(root) - count, len(root) - 1
-    vector = scipy.linalg.eigh(found @ found.T, subset_by_index=largest, check_finite=False)[1]
+    vector = scipy.linalg.eigh(
+        snapshots @ snapshots.T, subset_by_index=largest, check_finite=False
+    )[1]
     return scipy.linalg.solve_triangular(root.T, vector, check_finite=False), static
 
 

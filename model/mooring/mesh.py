@@ -398,8 +398,8 @@ def _joined(system, state, spans, mesh: Mesh) -> tuple[Mesh, Coordinates]:
     motions = np.zeros((n + len(joints), 3, len(inner) + len(groups), 3))
     motions[inner, :, np.arange(len(inner))] = axes
     for k, (p, rotates) in enumerate(groups, len(inner)):
-        own = owner[point] == p
-        motions[tied[own], :, k] = -skew(at[point[own]] - at[p]) @ axes if rotates else axes
+        owned = owner[point] == p
+        motions[tied[owned], :, k] = -skew(at[point[owned]] - at[p]) @ axes if rotates else axes
         if rotates:
             motions[n + np.searchsorted(joints, p), :, k] = axes
     held = [group for group in groups if group[0] not in mesh.points]
@@ -495,8 +495,10 @@ def _rest_lengths(system, mesh: Mesh) -> NDArray:
     """Return the lengths (e,) at which the elements, linearised, have no tension."""
     out = np.array(mesh.unstretched)
     for k, curve in enumerate(system.strain_curves):
-        if curve is not None and (own := mesh.line[mesh.first] == k).any():
-            out[own] *= 1 + curve.tangent(mesh.tension[own][0], mesh.tension[own][-1])[0]
+        if curve is not None and (on_line := mesh.line[mesh.first] == k).any():
+            out[on_line] *= (
+                1 + curve.tangent(mesh.tension[on_line][0], mesh.tension[on_line][-1])[0]
+            )
     return out
 
 

@@ -89,7 +89,9 @@ class LineDynamics:
     def __post_init__(self) -> None:
         for name, value in vars(self).items():
             if name != "in_waves":
-                shape = np.shape(self.drag) + (2, 3) * (name == "clamp")
+                shape = np.shape(self.drag)
+                if name == "clamp":
+                    shape += (2, 3)
                 object.__setattr__(self, name, frozen(np.zeros(shape) if value is None else value))
 
     @property

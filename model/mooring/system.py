@@ -241,9 +241,9 @@ def vessel_points(system, offset):
     motion = np.zeros(arm.shape + (6,))
     motion[..., :3] = np.eye(3)
     motion[..., 3:] = -skew(arm) @ attitude_rate(angles)[..., floater, :, :]
-    own = np.eye(len(system.floater_origin))[floater, None, :, None]
+    of_floater = np.eye(len(system.floater_origin))[floater, None, :, None]
     arm, motion = (system.vessel_axes @ arm[..., None])[..., 0], system.vessel_axes @ motion
-    return arm, (own * motion[..., None, :]).reshape(*arm.shape, system.motions)
+    return arm, (of_floater * motion[..., None, :]).reshape(*arm.shape, system.motions)
 
 
 def _positions(system, offset, arm, batch, start):
@@ -410,14 +410,14 @@ def _free_stiffness(system, position, motion, normal, force, rate):
     """
     f, rows = motion.shape[-1], motion.reshape(*motion.shape[:-3], -1, motion.shape[-1])
     out = -rows.swapaxes(-1, -2) @ rate.reshape(*rows.shape[:-1], -1)
-    own, pressed = out[..., -f:], (normal[..., None] * motion).sum(axis=-2)
-    own += _seat(system) * pressed.swapaxes(-1, -2) @ pressed
+    of_points, pressed = out[..., -f:], (normal[..., None] * motion).sum(axis=-2)
+    of_points += _seat(system) * pressed.swapaxes(-1, -2) @ pressed
     for body, k, size in _body_coordinates(system):
         lever = skew(_arms(position, body)) / size
         turning = (skew(force[..., body, :]) @ lever).sum(axis=-3) / size
         moment, axes = np.linalg.eigh((lever.swapaxes(-1, -2) @ lever).sum(axis=-3))
         idle = axes * (moment < 1e-9)[..., None, :]  # turning a rod about its axis moves no point
-        block = own[..., k + 3 : k + 6, k + 3 : k + 6]
+        block = of_points[..., k + 3 : k + 6, k + 3 : k + 6]
         block += _seat(system) * idle @ idle.swapaxes(-1, -2)
         block -= (turning + turning.swapaxes(-1, -2)) / 2  # it is symmetric in equilibrium
     return out
@@ -523,8 +523,10 @@ def _on_floaters(system, force, moment):
     """Return the sums (..., 6 m, n) of forces and moments (..., v, 3, n) at the vessel points."""
     back, floater = system.vessel_axes.swapaxes(-1, -2), _floaters(system)
     both = np.concatenate([back @ force, back @ moment], axis=-2)
-    each = [both[..., floater == k, :, :].sum(axis=-3) for k in range(len(system.floater_origin))]
-    return np.concatenate(each, axis=-2)
+    by_floater = [
+        both[..., floater == k, :, :].sum(axis=-3) for k in range(len(system.floater_origin))
+    ]
+    return np.concatenate(by_floater, axis=-2)
 
 
 def _follow(stiffness):
@@ -533,9 +535,9 @@ def _follow(stiffness):
     Free points stay in equilibrium.
     """
     d = stiffness.shape[-1] - stiffness.shape[-2]
-    own, coupling = stiffness[..., d:], stiffness[..., :d]
+    of_points, coupling = stiffness[..., d:], stiffness[..., :d]
     try:
-        free = -np.linalg.solve(own, coupling)
+        free = -np.linalg.solve(of_points, coupling)
     except np.linalg.LinAlgError:  # points held by slack lines only: they stay
-        free = -np.linalg.pinv(own, rcond=1e-14) @ coupling
+        free = -np.linalg.pinv(of_points, rcond=1e-14) @ coupling
     return np.concatenate([np.broadcast_to(np.eye(d), free.shape[:-2] + (d, d)), free], axis=-2)

@@ -11,9 +11,6 @@ from numpy.typing import ArrayLike
 
 from model.conventions import PLATFORM_DOFS, attitude, freeze
 from model.describe import brief_repr
-from model.drag.elements import DragMembers
-from model.drag.linearisation import QuadraticDamping
-from model.drag.surface import SurfaceDrag
 from model.dynamics import equilibrium as statics
 from model.dynamics.dofs import platform_rotation, reindex
 from model.dynamics.excitation import calm
@@ -21,17 +18,20 @@ from model.dynamics.force import ConstantMatrices, Force, LinearTerms, widen
 from model.dynamics.modes import DRIFT, Modes, damped_modes
 from model.dynamics.solve import linear_terms
 from model.hydro.coefficients import HydroCoefficients
+from model.hydro.drag.elements import DragMembers
+from model.hydro.drag.linearisation import QuadraticDamping
+from model.hydro.drag.surface import SurfaceDrag
 from model.hydro.forces import PotentialFlow
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import MooringState, MooringSystem, mooring_state
-from model.rotor.forces import AerodynamicLag, RotorFeedback
-from model.rotor.response import ROTOR_SIGNALS, RotorResponse
-from model.structure.contributions import added_mass_contribution
-from model.structure.dampers import DamperTerms
-from model.structure.interface import LinearTurbine, MatrixTurbine
-from model.structure.kinematics import ROTOR_DOFS
-from model.structure.tower import TOWER_MODES
-from model.structure.turbine import TurbineMatrices
+from model.turbine.control.forces import AerodynamicLag, RotorFeedback
+from model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
+from model.turbine.structure.contributions import added_mass_contribution
+from model.turbine.structure.dampers import DamperTerms
+from model.turbine.structure.interface import LinearTurbine, MatrixTurbine
+from model.turbine.structure.kinematics import ROTOR_DOFS
+from model.turbine.structure.tower import TOWER_MODES
+from model.turbine.structure.turbine import TurbineMatrices
 
 SHAPE_LEVER = 50.0  # m; mode shapes are normalised with their rotations times this length
 
@@ -264,7 +264,9 @@ def equilibrium(system: System) -> MeanPosition:
         try:
             offset = reindex(statics.equilibrium(forces, free), free, system.dofs)
         except statics.NoEquilibrium as error:
-            sign = " Does static of each added force return K = -df/dx?" * bool(system.user_forces)
+            sign = ""
+            if system.user_forces:
+                sign = " Does static of each added force return K = -df/dx?"
             raise ValueError(
                 f"{error}; can the moorings hold the mean force, and does the buoyancy carry "
                 f"the weight?{sign}"
@@ -361,17 +363,17 @@ def natural_modes(
     others = [force for force in system.linear_forces if not isinstance(force, AerodynamicLag)]
 
     def terms(omega: np.ndarray) -> LinearTerms:
-        own = linear_terms([*others, tangent], order, position, calm(omega, []))
-        return own + linear_terms(system.user_forces, order, position, calm(omega, [0.0]))
+        of_floater = linear_terms([*others, tangent], order, position, calm(omega, []))
+        return of_floater + linear_terms(system.user_forces, order, position, calm(omega, [0.0]))
 
     def blocks(omega: np.ndarray) -> np.ndarray:
         """Return the dynamic stiffness (2, m, q, q) of the floater, and of lags and rotor."""
         grid = np.union1d(omega, [DRIFT, 2 * DRIFT])  # forces expect ascending frequencies
         index = np.searchsorted(grid, omega)
-        own = terms(grid).impedance(grid, index)
-        z = own + linear_terms(lags, order, position, calm(grid, [])).impedance(grid, index)
+        of_floater = terms(grid).impedance(grid, index)
+        z = of_floater + linear_terms(lags, order, position, calm(grid, [])).impedance(grid, index)
         whole = z[:, :q, :q] - z[:, :q, q:] @ np.linalg.solve(z[:, q:, q:], z[:, q:, :q])
-        return np.stack([own[:, :q, :q], whole - own[:, :q, :q]])
+        return np.stack([of_floater[:, :q, :q], whole - of_floater[:, :q, :q]])
 
     total = terms(np.array([DRIFT, 2 * DRIFT]))
     mass, damping, stiffness = (

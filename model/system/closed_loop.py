@@ -14,7 +14,8 @@ from numpy.typing import NDArray
 
 from model import fourier
 from model.describe import brief_repr
-from model.rotor.closed_loop import (
+from model.system.response import Response
+from model.turbine.control.closed_loop import (
     RotorInWind,
     RotorStatistics,
     Sample,
@@ -24,10 +25,9 @@ from model.rotor.closed_loop import (
     rotor_statistics,
     simulate_sample,
 )
-from model.rotor.cumulants import ThrustCumulants, thrust_cumulants
-from model.rotor.records import RandomRecords, replicate_weights
-from model.rotor.response import ROTOR_SIGNALS, THRUST, RotorResponse
-from model.system.response import Response
+from model.turbine.control.cumulants import ThrustCumulants, thrust_cumulants
+from model.turbine.control.records import RandomRecords, replicate_weights
+from model.turbine.control.response import ROTOR_SIGNALS, THRUST, RotorResponse
 
 MAX_PASSES = 12
 RELAXATION = 0.5  # of the residual thrust; without it a spar diverges near rated wind speed

@@ -26,10 +26,10 @@ from model.system.response import Response, system_forces
 
 def equilibria(systems: Sequence[System]) -> list[MeanPosition]:
     """Return the static equilibria of moored designs; raise ValueError if any has none."""
-    each = [
+    by_design = [
         [QuasiStaticMooring(s.mooring), s.constant, *s.user_forces] for s in systems if s.mooring
     ]
-    forces, dofs = _stacked(each), systems[0].dofs
+    forces, dofs = _stacked(by_design), systems[0].dofs
     offset = statics.equilibrium(forces, dofs, np.zeros((len(systems), len(dofs))))
     stiffness = statics.static_terms(forces, dofs, offset)[1]
     assert isinstance(forces[0], QuasiStaticMooring)
@@ -66,8 +66,8 @@ def solve_designs(
     )
     cases = excitation.batched().take(np.zeros(len(systems), dtype=int))
     position = np.array([mean.offset for mean in means])
-    found = solver.solve(forces, cases, settings, dofs=systems[0].dofs, position=position)
-    return Response(**vars(found))
+    solution = solver.solve(forces, cases, settings, dofs=systems[0].dofs, position=position)
+    return Response(**vars(solution))
 
 
 def _stacked(designs: Sequence[Sequence[Force]]) -> list[Force]:

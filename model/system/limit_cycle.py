@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import numpy as np
 
-from model.drag.elements import element_motion, resisted_directions
 from model.dynamics.dofs import platform_matrix
 from model.dynamics.modes import leading_dof
 from model.hydro.coefficients import radiation_at
+from model.hydro.drag.elements import element_motion, resisted_directions
 from model.system.assemble import Modes, System, to_platform
 
 _POWER = 4 / (3 * np.pi)  # mean of K |u| u u over K U³ for a harmonic velocity of amplitude U

@@ -11,8 +11,8 @@ from model.describe import brief_repr
 from model.dynamics.dofs import platform_matrix, reindex
 from model.dynamics.force import ConstantMatrices, widen
 from model.hydro.coefficients import infinite_added_mass
-from model.rotor.response import ROTOR_SIGNALS
 from model.system.assemble import MeanPosition, System, all_parts
+from model.turbine.control.response import ROTOR_SIGNALS
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -7,21 +7,27 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model.drag.drift_damping import DriftDrag
-from model.drag.forces import DriftDamping, MeanDrag, MorisonDrag, SplashZoneDrag, ThirdOrderDrag
-from model.drag.linearisation import DRAG_MODELS, linear_drag_model
 from model.dynamics import solve as solver
 from model.dynamics.dofs import PLATFORM, Dofs, reindex
 from model.dynamics.excitation import Excitation
 from model.dynamics.force import Force, ForceChannels
 from model.dynamics.settings import Settings
+from model.hydro.drag.drift_damping import DriftDrag
+from model.hydro.drag.forces import (
+    DriftDamping,
+    MeanDrag,
+    MorisonDrag,
+    SplashZoneDrag,
+    ThirdOrderDrag,
+)
+from model.hydro.drag.linearisation import DRAG_MODELS, linear_drag_model
 from model.hydro.forces import SecondOrderWaves
 from model.mooring.channels import solved_tensions
 from model.mooring.dynamic import LineResponse
 from model.mooring.line_force import DynamicMooring
 from model.mooring.quasi_static import MeanRestoring, QuasiStaticMooring
-from model.rotor.forces import TurbulentWind
 from model.system.assemble import MeanPosition, System, check_restrained, to_platform
+from model.turbine.control.forces import TurbulentWind
 
 LINE_TOLERANCE = 0.02  # of σ or the DEL of a tension; see validation/scripts/line_frequencies.py
 _ABOVE = " above "  # in the name of a force, before the cut-off frequency of its filter
@@ -122,7 +128,7 @@ def platform_drag(system: System, model: str = "relative", cutoff: float = 0.0) 
     return MorisonDrag(
         system.drag.take(chosen),
         system.hydro.depth,
-        name=MorisonDrag.name + f"{_ABOVE}{cutoff / (2 * np.pi):.9g} Hz" * bool(cutoff),
+        name=MorisonDrag.name + (f"{_ABOVE}{cutoff / (2 * np.pi):.9g} Hz" if cutoff else ""),
         gravity=system.hydro.gravity,
         current=None if system.current is None else system.current[chosen],
         quadratic_damping=None if cutoff else system.quadratic_damping,
@@ -156,5 +162,5 @@ def solve(
     if excitation.mean_force is not None:
         check_restrained(system, mean.stiffness, excitation.mean_force)
     forces = system_forces(system, mean, drag, resolved_lines=settings.resolved_lines)
-    found = solver.solve(forces, excitation, settings, dofs=system.dofs, position=mean.offset)
-    return Response(**vars(found))
+    solution = solver.solve(forces, excitation, settings, dofs=system.dofs, position=mean.offset)
+    return Response(**vars(solution))

@@ -13,9 +13,9 @@ from collections.abc import Callable
 import numpy as np
 
 from model.conventions import PLATFORM_DOFS
-from model.drag.elements import element_motion, resisted_directions
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.modes import Modes
+from model.hydro.drag.elements import element_motion, resisted_directions
 from model.system.assemble import MeanPosition, System
 
 SEA_STATE = 7000.0  # T times the frequency scale of the hull; three hours for OC4

@@ -21,9 +21,9 @@ from scipy.signal import find_peaks, periodogram
 from scipy.special import exprel
 
 from model.conventions import PLATFORM_DOFS
-from model.drag.elements import element_motion, linear_drag, resisted_directions
 from model.dynamics.excitation import calm
 from model.dynamics.motion import Motion
+from model.hydro.drag.elements import element_motion, linear_drag, resisted_directions
 from model.mooring.line_force import DynamicMooring
 from model.system.assemble import MeanPosition, Modes, System, natural_modes, to_platform
 

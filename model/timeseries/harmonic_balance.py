@@ -17,11 +17,11 @@ import numpy as np
 
 from model import fourier
 from model.conventions import PLATFORM_DOFS, dof_unit, platform_indices
-from model.drag.elements import high_pass
-from model.drag.linearisation import QuadraticDamping
 from model.dynamics.dofs import platform_matrix, reindex
 from model.dynamics.excitation import calm
 from model.dynamics.solve import linear_terms
+from model.hydro.drag.elements import high_pass
+from model.hydro.drag.linearisation import QuadraticDamping
 from model.loads.channels import LinearOutputs
 from model.mooring.channels import tension_names
 from model.mooring.dynamic import LineResponse, at_frequencies, nonlinear_variance_factor

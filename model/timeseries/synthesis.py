@@ -22,11 +22,6 @@ from model.loads.channels import (
 from model.loads.extremes import hermite_ratio, nonlinear_amplitude
 from model.loads.non_gaussian import channel_shape
 from model.loads.periodic import Harmonics
-from model.rotor.closed_loop import residual_thrust
-from model.rotor.records import STEP, RandomRecords
-from model.rotor.response import THRUST
-from model.structure.channels import CYCLIC_ROWS
-from model.structure.kinematics import ROOT_CHANNELS
 from model.system.closed_loop import (
     MAX_PASSES,
     RELAXATION,
@@ -35,6 +30,11 @@ from model.system.closed_loop import (
     simulate_pass,
 )
 from model.system.response import Response
+from model.turbine.control.closed_loop import residual_thrust
+from model.turbine.control.records import STEP, RandomRecords
+from model.turbine.control.response import THRUST
+from model.turbine.structure.channels import CYCLIC_ROWS
+from model.turbine.structure.kinematics import ROOT_CHANNELS
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -1,4 +1,4 @@
-/* The data file of a model: named arrays of doubles behind a header with a checksum. fowtio/fmu/runtime/data_file.py writes it.
+/* The data file of a model: named arrays of doubles behind a header with a checksum. fowtio/export/fmu/runtime/arrays.py writes it.
 
    Nothing in the file is trusted. Every accessor checks the shape and range of what it returns; after the first failure `problem`
    holds the reason, and the caller must not use the arrays. Licence: see LICENSE beside this file. */

@@ -1,4 +1,4 @@
-/* All numbers of one model, as fowtio/fmu/runtime/arrays.py writes them, and their checks. Parts that a model lacks stay zero. */
+/* All numbers of one model, as fowtio/export/fmu/runtime/arrays.py writes them, and their checks. Parts that a model lacks stay zero. */
 #ifndef FOWTIO_MODEL_H
 #define FOWTIO_MODEL_H
 
@@ -37,7 +37,7 @@ typedef struct {
     const double *first, *step, *table; /* table: (cells + 3, cells + 3, count) coefficients of cubic B-splines */
 } fw_tension;
 
-/* See LineDrag in model/reduce/line_drag.py. */
+/* See LineDrag in model/state_space/line_drag.py. */
 typedef struct {
     int count;
     const int *row;                           /* (3, count): tensions, their fast parts, and the quadratures of these */

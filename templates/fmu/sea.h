@@ -1,4 +1,4 @@
-/* The internal seas: JONSWAP spectra, their first-order loads and slow drift; see SeaTable in fowtio/fmu/tables.py. */
+/* The internal seas: JONSWAP spectra, their first-order loads and slow drift; see SeaTable in fowtio/export/fmu/tables.py. */
 #ifndef FOWTIO_SEA_H
 #define FOWTIO_SEA_H
 

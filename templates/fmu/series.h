@@ -147,7 +147,7 @@ static void fw_add_series(const fw_series *s, double periods, double gain, const
     }
 }
 
-/* Gaussian loads from independent sources, whose spectra are constant in each band; see NoiseTable in fowtio/fmu/tables.py. */
+/* Gaussian loads from independent sources, whose spectra are constant in each band; see NoiseTable in fowtio/export/fmu/tables.py. */
 typedef struct {
     int bands, sources, columns;
     const int *column;

@@ -1,7 +1,7 @@
 /* Baseline controller of the NREL 5 MW turbine, with a Bladed interface.
  *
  * Written from J. Jonkman et al., NREL/TP-500-38060, 2009, section 7. The constants in capitals are
- * macros that fowtio.deck.turbine.baseline_control.baseline_constants supplies, in SI units on the
+ * macros that fowtio.formats.deck.turbine.baseline_control.baseline_constants supplies, in SI units on the
  * high-speed shaft.
  */
 #include <math.h>

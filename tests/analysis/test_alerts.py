@@ -10,14 +10,14 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
 from fowtio.analysis.validity import REMEDIES
-from fowtio.checks import all_alerts, assembly_alerts
-from fowtio.checks.registry import CHECKS, run_checks
-from fowtio.deck.deck import read_deck
 from fowtio.errors import CheckError
+from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.report.html import alerts_html
+from fowtio.results.checks import all_alerts, assembly_alerts
+from fowtio.results.checks.registry import CHECKS, run_checks
+from fowtio.study.building.operating_points import assemble_study
 from model.environment.sea import breaking_height
 
 pytestmark = pytest.mark.extended

@@ -5,10 +5,10 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.analysis.build import build
-from fowtio.deck.turbine.baseline_control import baseline_control
-from fowtio.study.case import load
-from model.rotor.simulation import steady_state
+from fowtio.formats.deck.turbine.baseline_control import baseline_control
+from fowtio.study.building.model import build
+from fowtio.study.study_file import load
+from model.turbine.control.simulation import steady_state
 
 
 def test_steady_operation_is_the_published_one(oc4_folder):

@@ -11,15 +11,20 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.from_files import write_files_study
-from fowtio.analysis.turbine.lin_files import LinFiles
-from fowtio.deck.account.entries import account
+from fowtio.formats.deck.account.entries import account
 from fowtio.formats.openfast.discon import read_discon
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.results.report.figures import drawings
 from fowtio.results.report.run import write_results
+from fowtio.study.from_files import write_files_study
+from fowtio.study.turbine.lin_files import LinFiles
 from model.dynamics.force import ConstantMatrices
-from model.linearisation.turbine import fixed_frame, input_columns, mechanical_dofs, output_index
+from model.turbine.linearisation.turbine import (
+    fixed_frame,
+    input_columns,
+    mechanical_dofs,
+    output_index,
+)
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 SPAR = VALIDATION / "scorecard/spar_5mw/files.fowt"

@@ -8,19 +8,19 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.build import build as build_model
-from fowtio.analysis.study_points import assemble_study
-from fowtio.checks import assembly_alerts, loads_alerts, results
-from fowtio.deck.deck import read_deck
-from fowtio.deck.turbine.servodyn import VariableSpeed
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.turbine.servodyn import VariableSpeed
+from fowtio.results.checks import assembly_alerts, loads_alerts, results
+from fowtio.study.building.model import build as build_model
+from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.parts import RotorEntry
-from model.aero.performance import rotor_derivatives
 from model.environment.sea import SeaState
-from model.linearisation.rotor import performance_through
 from model.loads.channels import ROTOR_CHANNELS
-from model.rotor.response import ROTOR_SIGNALS, RotorResponse
-from model.rotor.simulation import steady_state
 from model.system.response import solve
+from model.turbine.aero.performance import rotor_derivatives
+from model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
+from model.turbine.control.simulation import steady_state
+from model.turbine.linearisation.rotor import performance_through
 
 pytestmark = pytest.mark.extended
 
@@ -190,7 +190,7 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder, monk
     assert not replace(deck, servodyn=constant).has_torque_curve  # it holds one wind speed only
     study = fowtio.load(deck.path)
     table = RotorEntry(path=oc4_folder / "input" / "rotor.txt", rated_power=5e6, rated_speed=1.267)
-    monkeypatch.setattr("fowtio.deck.deck.read_servodyn", lambda path: simple)
+    monkeypatch.setattr("fowtio.formats.deck.deck.read_servodyn", lambda path: simple)
     assert build_model(study).closed_loop  # AeroDyn's blades suffice
     model = build_model(replace(study, rotor=table))
     rotor = model.turbines[0].rotor(model)

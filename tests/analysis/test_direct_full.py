@@ -10,7 +10,7 @@ import pytest
 from whole_linearisation import direct_transfer, wave_input
 
 from fowtio.analysis.analyse import solve_cases
-from fowtio.fmu.linear_model import linearise
+from fowtio.export.fmu.linear_model import linearise
 from fowtio.formats.openfast.linearisation import read_linearisation
 from model.conventions import PLATFORM_DOFS
 from model.loads.channels import channel_response
@@ -37,7 +37,7 @@ def full(still, oc4_folder):
     base = read_linearisation(oc4_folder / "linearisation" / "parked" / "main.1.lin")
     with pytest.MonkeyPatch.context() as patch:  # fit the channels that are compared
         patch.setattr(
-            "fowtio.fmu.linear_model.fitted_channels", lambda p: p.outputs.select(COMPARED)
+            "fowtio.export.fmu.linear_model.fitted_channels", lambda p: p.outputs.select(COMPARED)
         )
         fits = linearise(still, "white_noise", inputs=["elevation"], moorings=False).reduction
     radiation, waves = fits.radiation, fits.excitation["elevation"]

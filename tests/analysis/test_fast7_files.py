@@ -10,9 +10,9 @@ import pytest
 from lin_samples import planar, without_outputs
 
 import fowtio
-from fowtio.analysis.turbine import lin_files
 from fowtio.formats.openfast.fast7 import read_records
-from fowtio.study.case import LinearisationEntry
+from fowtio.study.study_file import LinearisationEntry
+from fowtio.study.turbine import lin_files
 
 SPAR = Path(__file__).resolve().parents[2] / "validation" / "oc3_spar"
 SIMULATED = pd.read_csv(SPAR / "fast7/simulated.csv", index_col="wind_speed")

@@ -9,7 +9,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.study_points import assemble_study
+from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 
 

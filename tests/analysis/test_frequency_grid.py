@@ -8,8 +8,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import steady_case
-from fowtio.checks import all_alerts
+from fowtio.analysis.load_case_points import steady_case
+from fowtio.results.checks import all_alerts
 from model.environment.current import Current
 from model.environment.sea import SeaState, moments, wave_spectrum
 from model.hydro.coefficients import excitation_at

@@ -11,21 +11,21 @@ import numpy as np
 import pytest
 from fast7_samples import DOF_NAMES, fast7_model, fast7_text
 
-from fowtio.analysis.study_points import assemble_study
-from fowtio.analysis.turbine.lin_deck import deck_alerts, subtracted_parts
-from fowtio.analysis.turbine.lin_files import LinFiles
-from fowtio.analysis.turbine.linearised import Candidates, LinearisedTurbine
-from fowtio.analysis.turbine.structure import KnownTurbine
 from fowtio.analysis.turbine.tabulated import with_locked_dofs
-from fowtio.deck.deck import read_deck
 from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.linearisation import read_linearisation
-from fowtio.study.case import LinearisationEntry, load
+from fowtio.study.building.operating_points import assemble_study
+from fowtio.study.study_file import LinearisationEntry, load
+from fowtio.study.turbine.lin_deck import deck_alerts, subtracted_parts
+from fowtio.study.turbine.lin_files import LinFiles
+from fowtio.study.turbine.linearised import Candidates, LinearisedTurbine
+from fowtio.study.turbine.structure import KnownTurbine
 from model.conventions import PLATFORM_DOFS
-from model.linearisation.turbine import mechanical_dofs
-from model.structure.matrices import elastodyn_mass, structural_matrices
-from model.structure.tower import TOWER_MODES
-from model.structure.turbine import condense
+from model.turbine.linearisation.turbine import mechanical_dofs
+from model.turbine.structure.matrices import elastodyn_mass, structural_matrices
+from model.turbine.structure.tower import TOWER_MODES
+from model.turbine.structure.turbine import condense
 
 OC4 = Path(__file__).resolve().parents[2] / "validation" / "oc4_deepcwind"
 DOFS = (*PLATFORM_DOFS, "tower_fa1")

@@ -14,15 +14,15 @@ import fowtio
 from fowtio import cache
 from fowtio.analysis.analyse import analyse
 from fowtio.analysis.operating_point import operating_points
-from fowtio.checks import model_alerts
 from fowtio.formats.openfast.edit import set_values
-from model.aero import aerodynamics
+from fowtio.results.checks import model_alerts
 from model.dynamics.rigid_body import RigidBody
 from model.hydro import coefficients
-from model.rotor import closed_loop
-from model.rotor.schedule import RotorSchedule
-from model.structure.tower import Tower
-from model.structure.turbine import Rotor
+from model.turbine.aero import aerodynamics
+from model.turbine.control import closed_loop
+from model.turbine.control.schedule import RotorSchedule
+from model.turbine.structure.tower import Tower
+from model.turbine.structure.turbine import Rotor
 
 pytestmark = pytest.mark.extended
 

@@ -8,9 +8,9 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import point_response, point_statistics, solve_cases
-from fowtio.analysis.study_points import assemble_study
 from fowtio.resources import case_folder
 from fowtio.results import tables
+from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices, widen
 from model.frequencies import integration_weights

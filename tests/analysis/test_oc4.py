@@ -12,18 +12,18 @@ from scipy.integrate import trapezoid
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.study.building.operating_points import assemble_study
 from model.conventions import rotation
-from model.drag.linearisation import DRAG_MODELS
 from model.environment.sea import SeaState
+from model.hydro.drag.linearisation import DRAG_MODELS
 from model.mooring.system import mooring_state
-from model.structure.contributions import (
+from model.turbine.structure.contributions import (
     hydrostatic_contribution,
     mooring_contribution,
     platform_contribution,
 )
-from model.structure.matrices import structural_matrices
+from model.turbine.structure.matrices import structural_matrices
 
 
 def period(point, name, kind="frequency"):

@@ -7,7 +7,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.operating_point import operating_points
-from fowtio.checks import model_alerts
+from fowtio.results.checks import model_alerts
 from model.loads.statistics import statistics
 
 SETTINGS = fowtio.Settings(del_method="dirlik", frequency_count=200)

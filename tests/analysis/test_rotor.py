@@ -8,17 +8,17 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.build import build
 from fowtio.analysis.load_case import Operation
-from fowtio.deck.deck import read_deck
 from fowtio.errors import CaseError, ModelError
-from fowtio.study.case import STUDY_FILE, load
-from fowtio.study.form import read_form
+from fowtio.formats.deck.deck import read_deck
+from fowtio.study.building.model import build
+from fowtio.study.forms.form import read_form
 from fowtio.study.parts import rotor_entry
+from fowtio.study.study_file import STUDY_FILE, load
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings
 from model.environment.rotor_wind import rotor_sensitivity
-from model.structure.matrices import gradient_forces
+from model.turbine.structure.matrices import gradient_forces
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
 PITCH, RATIO = np.arange(-4.0, 30.0), np.arange(2.0, 15.0, 0.5)

@@ -8,8 +8,8 @@ import pytest
 
 import fowtio
 from fowtio.analysis.rotor_simulation import RotorSimulator
-from fowtio.checks import loads_alerts
 from fowtio.formats.units import openfast_unit
+from fowtio.results.checks import loads_alerts
 from fowtio.results.histories import write_history
 from model.loads.statistics import ESTIMATES
 from model.system import closed_loop

@@ -12,10 +12,10 @@ import openfast_samples as samples
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.study_points import assemble_study
-from fowtio.checks import assembly_alerts
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
+from fowtio.results.checks import assembly_alerts
 from fowtio.results.report.run import write_member_drift
+from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import input_spectra
 from model.dynamics.force import ConstantMatrices, widen

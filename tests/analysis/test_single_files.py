@@ -17,9 +17,9 @@ import fowtio
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from model.conventions import PLATFORM_DOFS
-from model.structure.matrices import structural_matrices
-from model.structure.tower import TOWER_MODES
-from model.structure.turbine import condense
+from model.turbine.structure.matrices import structural_matrices
+from model.turbine.structure.tower import TOWER_MODES
+from model.turbine.structure.turbine import condense
 
 OC4 = Path(__file__).resolve().parents[2] / "validation" / "oc4_deepcwind"
 LIN = OC4 / "linearisation"

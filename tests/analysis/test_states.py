@@ -7,8 +7,8 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.study_points import assemble_study
 from fowtio.errors import CaseError
+from fowtio.study.building.operating_points import assemble_study
 from model.environment.sea import SeaState, wave_spectrum
 from model.environment.wind import standard_deviation
 

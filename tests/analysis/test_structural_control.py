@@ -14,12 +14,12 @@ import deck_builder as builder
 import openfast_samples as samples
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
-from fowtio.deck.deck import read_deck
+from fowtio.formats.deck.deck import read_deck
+from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS, point_motion
 from model.loads.sections import ExtraOutputs
-from model.structure.dampers import damper_contributions
-from model.structure.tower import TOWER_MODES
+from model.turbine.structure.dampers import damper_contributions
+from model.turbine.structure.tower import TOWER_MODES
 
 MASS, STIFFNESS, DAMPING = 7e5, 3e4, 6e4
 PLACE = (25.0, -40.0, -7.0)

@@ -24,7 +24,6 @@ from PIL import Image
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.results import write_netcdf
 from fowtio.report.chart import COLOURS
 from fowtio.report.provenance import input_table, sha256
@@ -37,6 +36,7 @@ from fowtio.results.inputs import input_files
 from fowtio.results.report.run import write_results
 from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults
+from fowtio.study.building.operating_points import assemble_study
 from model.environment.sea import SeaState
 from model.frequencies import integration_weights
 from model.hydro.coefficients import infinite_added_mass

@@ -10,9 +10,9 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.study_points import assemble_study
 from fowtio.errors import CheckError, FowtioError, ModelError
 from fowtio.results.study_results import run_study
+from fowtio.study.building.operating_points import assemble_study
 
 pytestmark = pytest.mark.extended
 

@@ -16,12 +16,23 @@ from scipy.special import h1vp
 
 pytest.importorskip("capytaine", reason="Capytaine is not installed")
 
+from fowtio.design.bem.database import database_plan, read_database, read_plan, write_database
+from fowtio.design.bem.family import DatabasePlan, solve_plan
+from fowtio.design.bem.report import write_hull_hydro
+from fowtio.design.bem.solution import full_circle, solve_hull
+from fowtio.design.bem.solver import (
+    BemSettings,
+    capytaine_body,
+    extrapolated,
+    far_field,
+    solve_frequency,
+)
 from fowtio.errors import FormatError, ModelError
-from fowtio.floater.bem.database import database_plan, read_database, read_plan, write_database
-from fowtio.floater.bem.family import DatabasePlan, solve_plan
-from fowtio.floater.bem.mesh import HullMesh, mesh_hydrostatics, revolved
-from fowtio.floater.bem.report import write_hull_hydro
-from fowtio.floater.bem.shapes import (
+from fowtio.formats.hydro.wamit import read_wamit
+from fowtio.formats.hydro.wamit_qtf import read_wamit_drift
+from fowtio.progress import sent_to
+from fowtio.study.hull.file import read_hull
+from fowtio.study.hull.meshes import (
     barge_mesh,
     closed_form,
     hull_meshes,
@@ -29,20 +40,9 @@ from fowtio.floater.bem.shapes import (
     semi_mesh,
     spar_mesh,
 )
-from fowtio.floater.bem.solution import full_circle, solve_hull
-from fowtio.floater.bem.solver import (
-    BemSettings,
-    capytaine_body,
-    extrapolated,
-    far_field,
-    solve_frequency,
-)
-from fowtio.formats.hydro.wamit import read_wamit
-from fowtio.formats.hydro.wamit_qtf import read_wamit_drift
-from fowtio.progress import sent_to
-from fowtio.study.hull import read_hull
-from model.design.families import oc4, semisubmersible, tension_leg_platform
+from fowtio.study.hull.panels import HullMesh, mesh_hydrostatics, revolved
 from model.environment.airy import wavenumber
+from model.sizing.families import oc4, semisubmersible, tension_leg_platform
 
 pytestmark = pytest.mark.extended
 
@@ -226,7 +226,7 @@ def test_a_stopped_run_goes_on_and_files_read_back(tmp_path):
 
 
 SMALL_TABLE = """
-from fowtio.floater.bem.solver import green_function
+from fowtio.design.bem.solver import green_function
 function = green_function(tabulation_nr=30, tabulation_nz=20, tabulation_nb_integration_points=21)
 print(function.tabulated_integrals.sum())
 """

@@ -9,9 +9,8 @@ from scipy.special import h1vp, hankel1, ive, jvp, kve
 
 pytest.importorskip("capytaine", reason="Capytaine is not installed")
 
-from fowtio.floater.bem.shapes import barge_mesh, spar_mesh
-from fowtio.floater.bem.solution import solve_hull
-from fowtio.floater.bem.solver import (
+from fowtio.design.bem.solution import solve_hull
+from fowtio.design.bem.solver import (
     FAR_FIELD,
     BemSettings,
     capytaine_body,
@@ -19,7 +18,8 @@ from fowtio.floater.bem.solver import (
     far_field,
     solve_frequency,
 )
-from fowtio.study.hull import read_hull
+from fowtio.study.hull.file import read_hull
+from fowtio.study.hull.meshes import barge_mesh, spar_mesh
 from model.hydro.far_field import far_field_drift
 
 pytestmark = pytest.mark.extended

@@ -12,11 +12,11 @@ pytest.importorskip("capytaine", reason="Capytaine is not installed")
 from typer.testing import CliRunner
 
 from fowtio.cli import app
-from fowtio.floater.bem.mesh import whole
-from fowtio.floater.bem.shapes import spar_mesh
-from fowtio.floater.bem.solution import solve_hull
-from fowtio.floater.bem.solver import BemSettings, capytaine_body, far_field, solve_frequency
-from fowtio.study.hull import read_hull
+from fowtio.design.bem.solution import solve_hull
+from fowtio.design.bem.solver import BemSettings, capytaine_body, far_field, solve_frequency
+from fowtio.study.hull.file import read_hull
+from fowtio.study.hull.meshes import spar_mesh
+from fowtio.study.hull.panels import whole
 
 OMEGAS = (0.6, 1.0)
 WATER = (

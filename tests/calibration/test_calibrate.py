@@ -12,13 +12,13 @@ from typer.testing import CliRunner
 
 import fowtio
 from fowtio import Coefficient
-from fowtio.analysis.coefficients import damping_fields
-from fowtio.analysis.study_points import assemble_study
 from fowtio.cli.program import app
-from fowtio.study.case import STUDY_FILE
+from fowtio.study.building.coefficients import damping_fields
+from fowtio.study.building.operating_points import assemble_study
+from fowtio.study.forms.writing import EditedFile
 from fowtio.study.parts import COEFFICIENTS
 from fowtio.study.references import DecayReference
-from fowtio.study.writing import EditedFile
+from fowtio.study.study_file import STUDY_FILE
 from fowtio.validation.decay import compare_decay
 
 HERE = Path(__file__).parent

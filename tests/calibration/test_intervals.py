@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from fowtio.calibration.estimation import estimate
+from fowtio.validation.calibration.estimation import estimate
 
 
 def regression(design, data):

@@ -378,7 +378,7 @@ def test_interrupted_init_leaves_nothing(cli, tmp_path, monkeypatch):
         Path(target).mkdir(parents=True)
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("fowtio.floater.references.copy_path", fail)
+    monkeypatch.setattr("fowtio.design.floater.examples.copy_path", fail)
     assert cli("init", tmp_path / "new").code == 130
     assert copied
     assert list(tmp_path.iterdir()) == []

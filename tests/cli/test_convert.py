@@ -18,10 +18,9 @@ from hydro_samples import assert_equal, put, synthetic
 from hydro_writers import ah1_text, write_nemoh
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
-from fowtio.deck.deck import read_deck
-from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.mooring.map import map_mooring, read_map
@@ -29,6 +28,7 @@ from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.formats.results import write_netcdf
 from fowtio.formats.series.read import read_timeseries
 from fowtio.results.dataset import attributes, variables
+from fowtio.study.building.operating_points import assemble_study
 
 WATER = {"density": 1025.0, "gravity": 9.80665, "depth": 200.0}
 OPTIONS = ("--density", 1025, "--gravity", 9.80665, "--depth", 200)

@@ -5,8 +5,8 @@ import json
 import pytest
 
 import fowtio
-from fowtio.floater.bem.sources import database_coefficients
-from fowtio.study.hull import read_hull
+from fowtio.design.bem.sources import database_coefficients
+from fowtio.study.hull.file import read_hull
 
 DATABASE_HULL = """kind = "semi"
 diameter = 17.0

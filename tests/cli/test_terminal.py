@@ -16,7 +16,7 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.cli import app
 from fowtio.report.table import Column, Table
 from fowtio.report.terminal import print_document
-from fowtio.results.report import assembly
+from fowtio.results.report import check_and_modes as assembly
 from fowtio.results.report.run import run_document
 from fowtio.results.study_results import StudyResults
 

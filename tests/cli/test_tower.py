@@ -8,7 +8,7 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-from fowtio.deck.turbine.elastodyn import read_elastodyn
+from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 DTU = VALIDATION / "dtu10mw" / "input" / "ElastoDyn.dat"

@@ -18,7 +18,7 @@ import pytest
 from test_commands import one_reference
 
 from fowtio import atomic
-from fowtio.fmu.runtime.binary import runtime_binary, this_platform
+from fowtio.export.fmu.runtime.binary import runtime_binary, this_platform
 
 pytestmark = pytest.mark.extended
 
@@ -75,7 +75,7 @@ def places(request, oc4_folder, tmp_path, monkeypatch) -> Callable[[str], str]:
         monkeypatch.syspath_prepend(Path(__file__).parents[1] / "fmu")
         from fmu_samples import make, oscillator
 
-        from fowtio.fmu.export import write_fmu
+        from fowtio.export.fmu.export import write_fmu
 
         return write_fmu(make(oscillator(), "Spring"), tmp_path / "spring.fmu", version="2.0")
 
@@ -213,7 +213,7 @@ def test_planted_report_deletes_nothing(cli, private):
 
 
 def test_members_of_an_fmu_stay_in_the_temporary_folder(places, private, monkeypatch):
-    from fowtio.fmu.simulation.runner import Runner
+    from fowtio.export.fmu.simulation.runner import Runner
 
     fmu = places("fmu")
     monkeypatch.setattr(tempfile, "tempdir", str(private.parent))
@@ -228,7 +228,7 @@ def test_members_of_an_fmu_stay_in_the_temporary_folder(places, private, monkeyp
 
 def test_controller_log_does_not_follow_a_link(private):
     """The controller appends a suffix to avcOUTNAME and opens that file, as ROSCO does."""
-    from fowtio.fmu.simulation.discon import BladedController
+    from fowtio.export.fmu.simulation.discon import BladedController
 
     if shutil.which("gcc") is None:
         pytest.skip("no C compiler is installed")

@@ -11,7 +11,7 @@ import pytest
 from typer.testing import CliRunner
 
 from fowtio.errors import ModelError
-from fowtio.validation.openfast.runs import find_program
+from fowtio.openfast.runs import find_program
 from validation.tools.differential import compare as comparison
 from validation.tools.differential.__main__ import app
 from validation.tools.differential.compare import (

@@ -9,35 +9,35 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
-from fowtio.deck.turbine.elastodyn import read_elastodyn
-from fowtio.errors import CaseError, FowtioError, ModelError
-from fowtio.floater.bem.database import bundled_path, read_database
-from fowtio.floater.bem.sources import database_coefficients
-from fowtio.floater.deck_writer import floater_plan, write_deck
-from fowtio.floater.references import start_study
-from fowtio.floater.turbine import (
+from fowtio.design.bem.database import bundled_path, read_database
+from fowtio.design.bem.sources import database_coefficients
+from fowtio.design.floater.deck_writer import floater_plan, write_deck
+from fowtio.design.floater.examples import start_study
+from fowtio.design.floater.turbine import (
     MATRICES,
     ten_megawatt,
     ten_megawatt_floater,
     turbine_folder,
     turbine_mass,
 )
+from fowtio.errors import CaseError, FowtioError, ModelError
+from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.openfast.edit import set_values
+from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY, TOWER_FORE_AFT
-from model.design.families import oc4, semisubmersible
-from model.design.hull import morison_members
-from model.design.lines import LineType, length_for_stiffness
 from model.environment.airy import wavenumber
 from model.hydro.database import interpolate
-from model.strip.drag import drag_members
-from model.structure.contributions import (
+from model.hydro.strip.drag import drag_members
+from model.sizing.families import oc4, semisubmersible
+from model.sizing.hull import morison_members
+from model.sizing.lines import LineType, length_for_stiffness
+from model.system.assemble import assemble, equilibrium, natural_modes
+from model.turbine.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,
     turbine_contribution,
 )
-from model.structure.matrices import structural_matrices
-from model.system.assemble import assemble, equilibrium, natural_modes
+from model.turbine.structure.matrices import structural_matrices
 
 pytestmark = pytest.mark.extended
 

@@ -7,22 +7,22 @@ import pytest
 
 import fowtio
 from fowtio.analysis.operating_point import operating_points
-from fowtio.analysis.study_points import assemble_study, check_study
-from fowtio.checks import assembly_alerts
-from fowtio.deck.deck import read_deck
-from fowtio.deck.hydro import deck_hydro
+from fowtio.design.bem.quick import quick_coefficients
+from fowtio.design.floater.from_hull import new_study
+from fowtio.design.floater.report import write_examples
+from fowtio.design.floater.turbine import read_turbine
 from fowtio.errors import CaseError, ModelError
-from fowtio.floater.bem.quick import quick_coefficients
-from fowtio.floater.from_hull import new_study
-from fowtio.floater.report import write_examples
-from fowtio.floater.turbine import read_turbine
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.resources import case_folder
-from fowtio.study.hull import read_hull
-from model.aero.performance import rotor_derivatives, rotor_performance
-from model.design.lines import state_under_thrust
-from model.design.station_keeping import DYNAMICS, catenary_mooring
+from fowtio.results.checks import assembly_alerts
+from fowtio.study.building.operating_points import assemble_study, check_study
+from fowtio.study.hull.file import read_hull
 from model.hydro.coefficients import excitation_at, radiation_at
+from model.sizing.lines import state_under_thrust
+from model.sizing.station_keeping import DYNAMICS, catenary_mooring
+from model.turbine.aero.performance import rotor_derivatives, rotor_performance
 
 DEPTHS = {"spar": 320.0, "semi": 200.0, "semi_pontoons": 200.0, "barge": 150.0, "tlp": 200.0}
 TURBINES = {"semi_pontoons": "iea15mw"}

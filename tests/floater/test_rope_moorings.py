@@ -6,13 +6,13 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.design.floater.from_hull import propose_study
+from fowtio.design.floater.report import new_document
+from fowtio.design.floater.turbine import read_turbine
+from fowtio.design.optimisation.run import designs_of
 from fowtio.errors import ModelError
-from fowtio.floater.from_hull import propose_study
-from fowtio.floater.report import new_document
-from fowtio.floater.turbine import read_turbine
-from fowtio.optimisation.run import designs_of
 from fowtio.resources import template_folder
-from fowtio.study.hull import hull_dimensions
+from fowtio.study.hull.file import hull_dimensions
 from model.dynamics.equilibrium import equilibrium
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import mooring_state

@@ -10,15 +10,15 @@ import pytest
 from matplotlib.text import Text
 
 from fowtio.errors import FormatError
-from fowtio.floater.bem.mesh import whole
-from fowtio.floater.bem.shapes import barge_mesh
-from fowtio.floater.scene_drawing import draw_scene
-from fowtio.floater.scene_hull import mesh_hull
-from fowtio.floater.scene_panels import MAX_PANELS, displaced_volume, normals
 from fowtio.formats.mesh import read_mesh
 from fowtio.report.plot import RC
-from fowtio.results.scene import model_scene
-from model.strip.members import Members
+from fowtio.results.scene.drawing import draw_scene
+from fowtio.results.scene.hull import mesh_hull
+from fowtio.results.scene.of_model import model_scene
+from fowtio.results.scene.panels import MAX_PANELS, displaced_volume, normals
+from fowtio.study.hull.meshes import barge_mesh
+from fowtio.study.hull.panels import whole
+from model.hydro.strip.members import Members
 
 BARGE = barge_mesh(60.0, 40.0, 6.0, moonpool=10.0, size=10.0)
 VOLUME = (60 * 40 - 10 * 10) * 6.0  # m³, 0.8 % less than that of the OC4 floater

@@ -12,7 +12,7 @@ import pytest
 from fmu_samples import make, oscillator
 
 import fowtio
-from fowtio.fmu.archive import write_fmu
+from fowtio.export.fmu.archive import write_fmu
 
 pytest.importorskip("fmpy")
 if shutil.which("gcc") is None:

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.fmu.description import Description, describe
-from fowtio.fmu.tables import (
+from fowtio.export.fmu.description import Description, describe
+from fowtio.export.fmu.tables import (
     REPEAT_PERIOD,
     DragTable,
     FmuRotor,
@@ -18,11 +18,17 @@ from fowtio.fmu.tables import (
     TurbulenceTable,
 )
 from model.environment.sea import SeaState
-from model.reduce.line_drag import LineDrag
-from model.reduce.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_BLEND, SENSED_ROWS, WAVE_FORCES
-from model.reduce.state_space import StateSpace
-from model.reduce.tension_table import OFFSETS, TensionTable
-from model.rotor.response import ROTOR_SIGNALS
+from model.state_space.line_drag import LineDrag
+from model.state_space.ports import (
+    DEVIATIONS,
+    DRAG_VELOCITIES,
+    SENSED_BLEND,
+    SENSED_ROWS,
+    WAVE_FORCES,
+)
+from model.state_space.state_space import StateSpace
+from model.state_space.tension_table import OFFSETS, TensionTable
+from model.turbine.control.response import ROTOR_SIGNALS
 
 OMEGA, ZETA, MASS = 0.8, 0.05, 250.0
 

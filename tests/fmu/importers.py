@@ -18,7 +18,7 @@ from pathlib import Path
 import numpy as np
 from fmu_samples import MASS, OMEGA, ZETA, absorber, make, oscillator
 
-from fowtio.fmu.export import write_fmu
+from fowtio.export.fmu.export import write_fmu
 
 STEP, STOP = 0.01, 40.0
 LINKS = (

@@ -17,11 +17,11 @@ import pytest
 from fmu_samples import WIND_SPEEDS, make, oscillator, scheduled
 
 import fowtio
-from fowtio.fmu.archive import write_fmu
-from fowtio.fmu.runtime.arrays import model_arrays, pack_arrays
-from fowtio.fmu.runtime.binary import find_compiler, runtime_sources
-from fowtio.fmu.tables import rotor_table
-from model.rotor.closed_loop import RotorInWind
+from fowtio.export.fmu.archive import write_fmu
+from fowtio.export.fmu.runtime.arrays import model_arrays, pack_arrays
+from fowtio.export.fmu.runtime.binary import find_compiler, runtime_sources
+from fowtio.export.fmu.tables import rotor_table
+from model.turbine.control.closed_loop import RotorInWind
 
 pytestmark = pytest.mark.extended
 

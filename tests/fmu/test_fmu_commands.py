@@ -9,7 +9,7 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-from fowtio.fmu.names import _CHANNELS
+from fowtio.export.fmu.names import _CHANNELS
 from fowtio.report.quantities import compared_channels
 
 

@@ -8,15 +8,15 @@ import pytest
 from fmu_samples import make
 from scipy.optimize import least_squares
 
-from fowtio.analysis.study_points import assemble_study
 from fowtio.errors import ModelError
-from fowtio.fmu.accuracy import accuracy_alerts, channel_errors
-from fowtio.fmu.archive import write_fmu
-from fowtio.fmu.check import MAGNITUDE, PHASE, check_file, check_fmu, compare_responses
-from fowtio.fmu.export import export_fmu
-from fowtio.fmu.report import export_document
-from fowtio.fmu.simulation.runner import Runner
-from fowtio.fmu.simulation.simulate import simulate_fmu
+from fowtio.export.fmu.accuracy import accuracy_alerts, channel_errors
+from fowtio.export.fmu.archive import write_fmu
+from fowtio.export.fmu.check import MAGNITUDE, PHASE, check_file, check_fmu, compare_responses
+from fowtio.export.fmu.export import export_fmu
+from fowtio.export.fmu.report import export_document
+from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.export.fmu.simulation.simulate import simulate_fmu
+from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import platform_matrix
 from model.environment.rotor_wind import rotor_spectra
@@ -25,8 +25,8 @@ from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record
 from model.interpolation import interpolate
 from model.mooring.system import mooring_state
-from model.reduce.rational import frequency_response
-from model.reduce.sensitivity import excited
+from model.state_space.rational import frequency_response
+from model.state_space.sensitivity import excited
 from model.system.assemble import natural_modes
 
 pytestmark = pytest.mark.extended
@@ -509,7 +509,7 @@ def test_the_inputs_are_chosen_at_export(parked):
 
 def test_a_reduced_model(parked, tmp_path):
     """Balanced reduction: fewer states, and motions that stay within the bound's order."""
-    from model.reduce.state_space import reduce_balanced, transfer_functions
+    from model.state_space.state_space import reduce_balanced, transfer_functions
 
     (full,) = parked.linearised.linear
     order = int(0.7 * full.order)

@@ -7,13 +7,13 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.fmu.check import Finding, _not_simulated, simulate_load_case
-from fowtio.fmu.inside import _tensions
-from fowtio.fmu.report import export_document
-from fowtio.fmu.simulation.runner import Runner
+from fowtio.export.fmu.check import Finding, _not_simulated, simulate_load_case
+from fowtio.export.fmu.inside import _tensions
+from fowtio.export.fmu.report import export_document
+from fowtio.export.fmu.simulation.runner import Runner
 from model.dynamics.force import ConstantMatrices
 from model.mooring.system import mooring_state
-from model.reduce.state_space import transfer_functions
+from model.state_space.state_space import transfer_functions
 
 pytestmark = pytest.mark.extended
 
@@ -120,7 +120,7 @@ def test_the_tension_table_shrinks_for_short_lines(oc4_loads, monkeypatch):
             raise ValueError("no solution")
         return mooring_state(system, offset, **options)
 
-    monkeypatch.setattr("model.reduce.tension_table.mooring_state", short_lines)
+    monkeypatch.setattr("model.state_space.tension_table.mooring_state", short_lines)
     table = _tensions([point], 0, np.full(6, 40.0))
     assert table.first == pytest.approx([-15.0, -15.0])
     tension = table._tangent(np.zeros(2))[0][:3]

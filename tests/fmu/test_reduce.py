@@ -12,11 +12,11 @@ from model.environment.rotor_wind import rotor_sensitivity
 from model.environment.wind import WindState
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.radiation import retardation_transform
-from model.reduce.excitation import fit_excitation
-from model.reduce.ports import DEVIATIONS
-from model.reduce.radiation.fit import fit_radiation
-from model.reduce.radiation.passivity import min_damping
-from model.reduce.rational import (
+from model.state_space.excitation import fit_excitation
+from model.state_space.ports import DEVIATIONS
+from model.state_space.radiation.fit import fit_radiation
+from model.state_space.radiation.passivity import min_damping
+from model.state_space.rational import (
     RationalBasis,
     fit_rational,
     frequency_response,
@@ -24,11 +24,16 @@ from model.reduce.rational import (
     realisation,
     starting_poles,
 )
-from model.reduce.remainder import _resonant_poles
-from model.reduce.sensitivity import ForceTargets
-from model.reduce.state_space import StateSpace, modal_form, reduce_balanced, transfer_functions
-from model.reduce.tension_table import TensionTable
-from model.reduce.wind_filter import averaging_filter, filter_response, rotor_gain
+from model.state_space.remainder import _resonant_poles
+from model.state_space.sensitivity import ForceTargets
+from model.state_space.state_space import (
+    StateSpace,
+    modal_form,
+    reduce_balanced,
+    transfer_functions,
+)
+from model.state_space.tension_table import TensionTable
+from model.state_space.wind_filter import averaging_filter, filter_response, rotor_gain
 
 POLES = np.array([-0.3 + 0j, -0.1 + 0.7j, -0.2 + 1.6j])
 

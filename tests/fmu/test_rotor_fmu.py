@@ -13,25 +13,25 @@ from fmu_samples import make
 from rotor_in_wind import simulate
 
 import fowtio
-from fowtio.analysis.build import build as build_model
 from fowtio.analysis.operating_point import operating_points
-from fowtio.analysis.study_points import assemble_study
 from fowtio.errors import ModelError
-from fowtio.fmu.archive import write_fmu
-from fowtio.fmu.check import simulate_load_case
-from fowtio.fmu.export import export_fmu
-from fowtio.fmu.simulation.discon import BladedController
-from fowtio.fmu.simulation.runner import Runner
-from fowtio.fmu.simulation.simulate import simulate_fmu
-from fowtio.fmu.tables import FmuTables, rotor_table
-from fowtio.study.case import load
-from model.aero.dynamic_inflow import DynamicInflow
-from model.reduce.ports import SENSED_BLEND, SENSED_ROWS
-from model.reduce.state_space import StateSpace
-from model.reduce.wind_filter import filter_response
-from model.rotor.closed_loop import RotorInWind
-from model.rotor.response import ROTOR_SIGNALS
-from model.rotor.simulation import steady_state
+from fowtio.export.fmu.archive import write_fmu
+from fowtio.export.fmu.check import simulate_load_case
+from fowtio.export.fmu.export import export_fmu
+from fowtio.export.fmu.simulation.discon import BladedController
+from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.export.fmu.simulation.simulate import simulate_fmu
+from fowtio.export.fmu.tables import FmuTables, rotor_table
+from fowtio.study.building.model import build as build_model
+from fowtio.study.building.operating_points import assemble_study
+from fowtio.study.study_file import load
+from model.state_space.ports import SENSED_BLEND, SENSED_ROWS
+from model.state_space.state_space import StateSpace
+from model.state_space.wind_filter import filter_response
+from model.turbine.aero.dynamic_inflow import DynamicInflow
+from model.turbine.control.closed_loop import RotorInWind
+from model.turbine.control.response import ROTOR_SIGNALS
+from model.turbine.control.simulation import steady_state
 
 WIND = 14.0  # m/s
 CONTROL_STEP = 0.1  # s

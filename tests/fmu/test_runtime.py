@@ -29,13 +29,13 @@ from fmu_samples import (
 )
 
 from fowtio.errors import ModelError
-from fowtio.fmu.archive import write_fmu
-from fowtio.fmu.runtime import binary
-from fowtio.fmu.runtime.arrays import DATA_FILE, model_arrays, pack_arrays
-from fowtio.fmu.simulation.runner import Runner
-from fowtio.fmu.tables import REPEAT_PERIOD, FmuTables
+from fowtio.export.fmu.archive import write_fmu
+from fowtio.export.fmu.runtime import binary
+from fowtio.export.fmu.runtime.arrays import DATA_FILE, model_arrays, pack_arrays
+from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.export.fmu.tables import REPEAT_PERIOD, FmuTables
 from model.mooring.dynamic import nonlinear_variance_factor
-from model.reduce.line_drag import LineDrag
+from model.state_space.line_drag import LineDrag
 
 STEADY = {"Wind.TurbulenceIntensity": 0.0}
 

@@ -12,7 +12,7 @@ from fmpy.simulation import instantiate_fmu
 from fmpy.validation import validate_fmu
 from fmu_samples import MASS, OMEGA, ZETA, make, oscillator
 
-from fowtio.fmu.export import write_fmu
+from fowtio.export.fmu.export import write_fmu
 
 DAMPED = OMEGA * np.sqrt(1 - ZETA**2)
 VERSIONS = ("2.0", "3.0")
@@ -280,7 +280,7 @@ class _instance:
 
 
 def _march(path, step, steps, force, ahead=False):
-    from fowtio.fmu.simulation.runner import Runner
+    from fowtio.export.fmu.simulation.runner import Runner
 
     t = np.arange(steps + 1) * step
     values = np.array([force(x) for x in t], dtype=float)

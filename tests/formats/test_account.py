@@ -11,14 +11,21 @@ import openfast_samples as samples
 import pytest
 
 import fowtio
-from fowtio.checks.inputs import applied_account, input_alerts
-from fowtio.deck.account.entries import FUNCTIONS, SPECIAL_NAMES, UNKNOWN, UNREAD, account, compiled
-from fowtio.deck.account.rules import MODULES, PARTS, STATES, USED, input_table, key
+from fowtio.formats.deck.account.entries import (
+    FUNCTIONS,
+    SPECIAL_NAMES,
+    UNKNOWN,
+    UNREAD,
+    account,
+    compiled,
+)
+from fowtio.formats.deck.account.rules import MODULES, PARTS, STATES, USED, input_table, key
 from fowtio.formats.openfast.input import TOKEN
 from fowtio.formats.text import is_number, number
 from fowtio.resources import case_folder
+from fowtio.results.checks.inputs import applied_account, input_alerts
 from model.mooring.system import mooring_state
-from model.structure.blade import BLADE_DOFS
+from model.turbine.structure.blade import BLADE_DOFS
 from model.values import fingerprint
 
 RODS = """--- ROD TYPES ---
@@ -160,7 +167,7 @@ def test_unknown_inputs_columns_options_and_sections(deck, fst, file, old, new, 
 def test_inputs_that_no_reader_took(deck, monkeypatch):
     """The first build must not count for the second, although the parsed file is cached."""
     assert not reported(deck / "operating.fst")
-    monkeypatch.setattr("fowtio.deck.aerodyn._tower", lambda source: None)
+    monkeypatch.setattr("fowtio.formats.deck.aerodyn._tower", lambda source: None)
     alert = reported(deck / "operating.fst")
     assert alert.startswith("unread_input Not read: NumTwrNds")
     assert "TwrCd" in alert

@@ -4,7 +4,7 @@ import numpy as np
 import openfast_samples as samples
 
 import fowtio
-from fowtio.deck.aerodyn import read_aerodynamics, read_unsteady_aerofoils
+from fowtio.formats.deck.aerodyn import read_aerodynamics, read_unsteady_aerofoils
 
 
 def test_the_reader_selects_model_sections_and_constants(tmp_path):

@@ -18,6 +18,7 @@ from fowtio.errors import CaseError, FormatError
 from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import read_hydro
+from fowtio.formats.registry import inspect
 from model.conventions import rigid_mass, weight_stiffness
 
 BODY = synthetic(n=25, headings=(0.0, 45.0), gravity=9.81)  # steps of 0.05 rad/s; [8] is 0.7 rad/s
@@ -98,7 +99,7 @@ def test_an_entry_missing_at_one_frequency(tmp_path, suffix, line, words, token)
     lines[line] = lines[line][:-13] + token if token else ""
     put(stem.with_suffix(suffix), "\n".join(lines))
     assert_equal(read_hydro(stem, **options), BODY, INTERPOLATED)
-    (problem,) = fowtio.files.inspect(stem.with_suffix(suffix)).problems
+    (problem,) = inspect(stem.with_suffix(suffix)).problems
     assert problem.startswith("at 0.7 rad/s")
     assert words in problem
 

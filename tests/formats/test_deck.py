@@ -8,15 +8,15 @@ import numpy as np
 import openfast_samples as samples
 import pytest
 
-from fowtio.deck.deck import read_deck
-from fowtio.deck.hydro import deck_hydro
-from fowtio.deck.hydrodyn import read_hydrodyn
-from fowtio.deck.inflowwind import read_inflowwind
-from fowtio.deck.seastate import read_seastate
 from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.hydro import deck_hydro
+from fowtio.formats.deck.hydrodyn import read_hydrodyn
+from fowtio.formats.deck.inflowwind import read_inflowwind
+from fowtio.formats.deck.seastate import read_seastate
 from model.conventions import rigid_mass
-from model.strip.drag import drag_members
-from model.strip.members import ballast_body
+from model.hydro.strip.drag import drag_members
+from model.hydro.strip.members import ballast_body
 from model.values import differences
 
 

@@ -8,16 +8,16 @@ import openfast_samples as samples
 import pytest
 from test_discon import discon_text
 
-from fowtio.deck.deck import read_deck
+from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.mooring.moordyn import read_moordyn
 from fowtio.formats.openfast.discon import read_parameters
 from fowtio.formats.openfast.edit import set_table
 from fowtio.formats.openfast.input import read_input
-from fowtio.study.case import load
-from fowtio.validation.openfast.changes import compare_decks
-from fowtio.validation.openfast.missing import missing_hydrodynamics
-from fowtio.validation.openfast.runs import Plan, write_runs
-from fowtio.validation.openfast.version5 import write_version_5
+from fowtio.openfast.changes import compare_decks
+from fowtio.openfast.missing import missing_hydrodynamics
+from fowtio.openfast.runs import Plan, write_runs
+from fowtio.openfast.version5 import write_version_5
+from fowtio.study.study_file import load
 
 MOORDYN_1 = """--- MoorDyn ---
 One line in two parts

@@ -7,11 +7,11 @@ import openfast_samples as samples
 import pytest
 
 import fowtio
-from fowtio.checks.inputs import input_alerts
 from fowtio.formats.openfast.edit import moved, set_values
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.syntax import usual_form
-from fowtio.study.case import LinearisationEntry
+from fowtio.results.checks.inputs import input_alerts
+from fowtio.study.study_file import LinearisationEntry
 from model.values import fingerprint
 
 

@@ -14,22 +14,22 @@ from hydro_cases import move_coefficients
 from test_deck import filled, same_deck
 
 import fowtio
-from fowtio.checks.inputs import input_alerts
-from fowtio.deck.deck import read_deck
-from fowtio.deck.hydro import deck_hydro
-from fowtio.deck.seastate import read_seastate
 from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.hydro import deck_hydro
+from fowtio.formats.deck.seastate import read_seastate
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.openfast.input import read_input
-from fowtio.validation.openfast.version5 import is_version_5, write_version_5
-from model.aero.aerodynamics import Parked
+from fowtio.openfast.version5 import is_version_5, write_version_5
+from fowtio.results.checks.inputs import input_alerts
 from model.conventions import rigid_mass, weight_stiffness
 from model.dynamics.settings import Settings
 from model.environment.airy import wavenumber
 from model.environment.sea import SeaState, wave_spectrum
 from model.mooring.system import mooring_state
-from model.structure.blade import BLADE_DOFS
-from model.structure.tower import tower_modes
+from model.turbine.aero.aerodynamics import Parked
+from model.turbine.structure.blade import BLADE_DOFS
+from model.turbine.structure.tower import tower_modes
 
 
 @pytest.fixture

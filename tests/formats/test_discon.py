@@ -5,8 +5,8 @@ line.
 import numpy as np
 import pytest
 
-from fowtio.deck.account.entries import account, omissions
 from fowtio.errors import FormatError
+from fowtio.formats.deck.account.entries import account, omissions
 from fowtio.formats.openfast.discon import read_discon
 
 RATIO = 97.0

@@ -10,9 +10,9 @@ from every_format import every_format
 
 import fowtio
 from fowtio.errors import FormatError
-from fowtio.files.registry import FORMATS, read, recognise
-from fowtio.files.registry import inspect as inspect_file
 from fowtio.formats.format import Format
+from fowtio.formats.registry import FORMATS, read, recognise
+from fowtio.formats.registry import inspect as inspect_file
 
 ROOT = Path(fowtio.__file__).parent
 FOLDERS = (ROOT / "formats", ROOT / "deck")
@@ -27,7 +27,7 @@ def constants() -> dict[str, Format]:
     """Return every format by the name of its constant."""
     return {
         name: v
-        for name, v in vars(fowtio.files.registry).items()
+        for name, v in vars(fowtio.formats.registry).items()
         if isinstance(v, Format) and v in FORMATS
     }
 

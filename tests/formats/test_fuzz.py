@@ -22,8 +22,8 @@ from test_openfast_out import DATA, NAMES, TIME, UNITS
 from test_openfast_out import text as out_text
 from test_rotor_table import text as rotor_text
 
-from fowtio.deck.deck import read_deck
 from fowtio.errors import FowtioError
+from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.metocean.record import read_metocean
 from fowtio.formats.mooring.map import map_mooring, read_map
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn

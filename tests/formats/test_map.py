@@ -6,10 +6,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from fowtio.deck.account.entries import file_account, omissions
 from fowtio.errors import FormatError, ModelError
-from fowtio.files.registry import recognise
+from fowtio.formats.deck.account.entries import file_account, omissions
 from fowtio.formats.mooring.map import MAP, map_mooring, read_map, write_map
+from fowtio.formats.registry import recognise
 from model.mooring.system import MooringSystem, mooring_state
 
 WATER = {"depth": 200.0, "gravity": 9.80665, "density": 1025.0}

@@ -9,14 +9,14 @@ import openfast_samples as samples
 import pytest
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
-from fowtio.deck.deck import read_deck
-from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.hydro.wamit import read_wamit, write_wamit
+from fowtio.study.building.operating_points import assemble_study
 from model.hydro.coefficients import excitation_at, radiation_at
-from model.strip.drag import drag_members
-from model.strip.inertia import inertia_elements
+from model.hydro.strip.drag import drag_members
+from model.hydro.strip.inertia import inertia_elements
 
 BRACES = tuple(str(n) for n in (11, 12, 13, 17, 18, 19, 20, 21, 22))
 

@@ -8,8 +8,8 @@ import pytest
 from test_map import WATER, equal
 from test_map import mooring as map_sample
 
-from fowtio.deck.account.entries import account, omissions
 from fowtio.errors import FormatError, ModelError
+from fowtio.formats.deck.account.entries import account, omissions
 from fowtio.formats.mooring.common import DYNAMICS
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn, write_moordyn
 from fowtio.resources import case_folder

@@ -18,13 +18,13 @@ from potential_cases import (
 )
 
 import fowtio
-from fowtio.deck.hydro import deck_hydro
-from fowtio.deck.qtf import deck_drift, deck_sum_forces
+from fowtio.formats.deck.hydro import deck_hydro
+from fowtio.formats.deck.qtf import deck_drift, deck_sum_forces
 from fowtio.resources import case_folder
-from model.drag.linearisation import QuadraticDamping
 from model.hydro.bodies import HydroBody, body_motions
 from model.hydro.coefficients import excitation_at, radiation_at
-from model.structure.contributions import hydrostatic_contribution
+from model.hydro.drag.linearisation import QuadraticDamping
+from model.turbine.structure.contributions import hydrostatic_contribution
 
 
 def loads_of(deck) -> dict:

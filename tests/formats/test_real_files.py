@@ -14,7 +14,7 @@ from scipy.io import loadmat
 from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.openfast.fast7 import read_fast7_lin
 from model.hydro.coefficients import excitation_at, radiation_at
-from model.linearisation.mbc import azimuth_average
+from model.turbine.linearisation.mbc import azimuth_average
 
 pytestmark = pytest.mark.reference
 

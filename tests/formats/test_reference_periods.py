@@ -13,7 +13,7 @@ import openfast_samples as samples
 import pytest
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
+from fowtio.study.building.operating_points import assemble_study
 
 # NREL/TP-500-38060, table 6-1: mass [kg/m] and bending stiffness [GN m2] at tenths of 87.6 m
 LAND_TOWER = (

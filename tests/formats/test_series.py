@@ -10,9 +10,9 @@ import pytest
 from hydro_samples import flips, put, truncations, variants
 
 from fowtio.errors import FormatError, FowtioError, ModelError
-from fowtio.files.registry import read, recognise
 from fowtio.formats.metocean.record import read_metocean, write_metocean
 from fowtio.formats.openfast.output import outb_bytes, write_out, write_outb
+from fowtio.formats.registry import read, recognise
 from fowtio.formats.series.netcdf import read_series_netcdf, write_series_netcdf
 from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.series.table import write_series_csv

@@ -10,7 +10,7 @@ import pytest
 from fowtio.errors import FormatError
 from fowtio.formats.turbine_table import read_turbine_table
 from model.conventions import PLATFORM_DOFS
-from model.linearisation.table import turbine_at
+from model.turbine.linearisation.table import turbine_at
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
 

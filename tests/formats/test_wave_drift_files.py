@@ -7,9 +7,9 @@ from hydro_samples import put, synthetic
 from hydro_writers import lis_text, qtf_text
 from test_wamit_second_order import polar
 
-from fowtio.deck.deck import read_deck
-from fowtio.deck.qtf import deck_drift, deck_sum_forces, file_forces
 from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.qtf import deck_drift, deck_sum_forces, file_forces
 from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
 from model.hydro.qtf import QTF
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
-from fowtio.fmu.simulation.discon import installed_rosco
+from fowtio.export.fmu.simulation.discon import installed_rosco
 from fowtio.formats.openfast.edit import set_channels, set_matrix, set_table, set_values
 from fowtio.formats.openfast.input import read_input
 from fowtio.resources import case_folder

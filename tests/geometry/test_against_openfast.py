@@ -21,9 +21,9 @@ from deck_variants import (
 )
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
-from fowtio.deck.subdyn import read_subdyn
-from fowtio.study.case import LinearisationEntry, load
+from fowtio.formats.deck.subdyn import read_subdyn
+from fowtio.study.building.operating_points import assemble_study
+from fowtio.study.study_file import LinearisationEntry, load
 
 pytestmark = pytest.mark.extended
 

@@ -10,12 +10,12 @@ import pytest
 from deck_variants import OFF_CENTRE, VARIANTS, write_deck
 
 import fowtio
-from fowtio.analysis.assembly import as_assembly
-from fowtio.analysis.study_points import check_study
-from fowtio.fmu.linear_model import linearise
+from fowtio.analysis.load_case_points import as_assembly
+from fowtio.export.fmu.linear_model import linearise
+from fowtio.study.building.operating_points import check_study
 from model.hydro.coefficients import infinite_added_mass
-from model.reduce.ports import force_ports
-from model.structure.dampers import Damper
+from model.state_space.ports import force_ports
+from model.turbine.structure.dampers import Damper
 
 pytestmark = pytest.mark.extended
 

@@ -9,11 +9,11 @@ import pytest
 from deck_variants import VARIANTS, change, each_blade, write_deck
 
 import fowtio
-from fowtio.deck.deck import read_deck
-from fowtio.study.case import load
+from fowtio.formats.deck.deck import read_deck
+from fowtio.openfast.turbsim import turbsim_input
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.from_deck import write_deck_study
-from fowtio.validation.openfast.turbsim import turbsim_input
+from fowtio.study.study_file import load
 from model.values import differences
 
 pytestmark = pytest.mark.extended

@@ -10,9 +10,7 @@ import pytest
 from typer.testing import CliRunner
 
 import fowtio
-from fowtio.analysis.build import build
 from fowtio.analysis.load_case import LoadCase
-from fowtio.checks import site_alerts
 from fowtio.cli import app
 from fowtio.errors import CheckError, ModelError
 from fowtio.lifetime.contours.worst_state import find_worst_state
@@ -21,16 +19,18 @@ from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
 from fowtio.lifetime.isolines import site_isolines
 from fowtio.lifetime.load_cases import site_load_cases, site_settings
 from fowtio.lifetime.load_table import load_table
+from fowtio.results.checks import site_alerts
+from fowtio.study.building.model import build
 from fowtio.study.load_cases import Parked
 from fowtio.study.site import load_site
 from model.conventions import HOURS_PER_YEAR
+from model.environment.metocean.bins import binned_states
+from model.environment.metocean.joint_distribution import sample
 from model.environment.sea import SeaState, breaking_height, moments
 from model.loads.fatigue import TubeSection, moments_around, stress_rows
 from model.loads.lifetime import lifetime_damage
 from model.loads.resultants import BASE_MOMENT, directional_factors
 from model.loads.sn_curves import sn_curve
-from model.metocean.bins import binned_states
-from model.metocean.joint_distribution import sample
 from validation.scripts.dirlik import spectral_errors, stress_spectrum
 
 pytestmark = pytest.mark.extended

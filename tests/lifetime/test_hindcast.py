@@ -12,13 +12,13 @@ import pytest
 from typer.testing import CliRunner
 
 import fowtio
-from fowtio.checks import table_alerts
 from fowtio.cli import app
 from fowtio.formats.openfast.input import read_input
 from fowtio.lifetime import handover
 from fowtio.lifetime.hindcast import results
 from fowtio.lifetime.hindcast.extremes import Tails, contour_cases
 from fowtio.lifetime.hindcast.record import Hindcast
+from fowtio.results.checks import table_alerts
 
 pytestmark = pytest.mark.extended
 

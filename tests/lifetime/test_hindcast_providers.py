@@ -5,8 +5,8 @@ import pandas as pd
 import pytest
 import xarray as xr
 
-from fowtio.files.registry import recognise
 from fowtio.formats.metocean.record import METOCEAN, read_metocean
+from fowtio.formats.registry import recognise
 from fowtio.lifetime.contours.source import open_site
 from fowtio.lifetime.sources import read_cases
 from model.environment.sea import wave_spectrum

@@ -14,8 +14,6 @@ from typer.testing import CliRunner
 
 import fowtio
 from fowtio.alerts import Alert
-from fowtio.analysis.rainflow import rainflow_del
-from fowtio.analysis.study_points import assemble_study
 from fowtio.cli import app
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.design_loads import design_loads
@@ -31,6 +29,8 @@ from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain
 from fowtio.report.terminal import print_document
 from fowtio.results.histories import synthesised_series
+from fowtio.results.rainflow import rainflow_del
+from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.load_case_table import read_load_cases
 
 TABLE = """Name,DLC,WindSpeed,Turbulence,Hs,Tp,Gamma,Hours,Safety,Turbine

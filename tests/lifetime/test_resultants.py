@@ -7,11 +7,11 @@ import pytest
 
 import fowtio
 from fowtio.analysis.load_case import LoadCase
-from fowtio.checks import loads_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import tower_fatigue
 from fowtio.lifetime.load_table import LoadTable
+from fowtio.results.checks import loads_alerts
 from fowtio.results.tables import summary
 from model.environment.sea import SeaState
 from model.loads.channels import channel_mean, join_outputs

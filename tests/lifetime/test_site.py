@@ -8,15 +8,15 @@ import pytest
 from typer.testing import CliRunner
 
 from fowtio.cli import app
+from fowtio.design.cost import cost_study
 from fowtio.errors import CaseError, FormatError, ModelError
 from fowtio.formats.metocean.record import read_metocean
 from fowtio.lifetime.contours.record_fit import describe_report, site_of_record
 from fowtio.lifetime.contours.source import open_site
 from fowtio.lifetime.contours.study import contour_study
-from fowtio.lifetime.cost.study import cost_study
-from fowtio.study.form import shipped_files
+from fowtio.study.forms.form import shipped_files
 from fowtio.study.site import load_site, site_text, write_site
-from model.metocean.joint_distribution import HEIGHT, PERIOD, WIND, sample
+from model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND, sample
 
 # thesis, Sardinia, one year
 TABLE_26 = {9: (8.62, 4.17), 11: (9.12, 4.69), 17: (10.22, 6.00), 25: (11.38, 7.55)}

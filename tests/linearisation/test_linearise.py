@@ -89,7 +89,7 @@ def test_parked_floater_is_resumed_and_invalidated(cli, deck, oc4_folder, tmp_pa
     assert run()[1]["operating_points"][0]["reused"]
     structure = deck.with_name("ElastoDyn.dat")
     structure.write_text(set_values(structure.read_text(), {"NacMass": "250000"}))
-    monkeypatch.setattr("fowtio.linearisation.trim.MAX_ITERATIONS", 1)
+    monkeypatch.setattr("fowtio.openfast.linearisation.trim.MAX_ITERATIONS", 1)
     code, data = run("--set", "PtfmMass=1.3e7")  # fowtio's start is now 1.2 m too low
     assert (code, data["alerts"][0]["code"]) == (3, "trim")
     structure.write_text(set_values(structure.read_text(), {"NacMass": "240000"}))

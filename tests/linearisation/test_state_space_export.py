@@ -11,13 +11,13 @@ import scipy
 from rotor_in_wind import simulate
 
 import fowtio
-from fowtio.linear.alerts import check_alerts, stability_alerts
+from fowtio.export.state_space.alerts import check_alerts, stability_alerts
 from fowtio.resources import case_folder
-from model.aero.dynamic_inflow import DynamicInflow
-from model.aero.performance import rotor_derivatives
-from model.rotor.schedule import RotorSchedule
-from model.rotor.simulation import steady_state
-from model.rotor.tangent import tangent_rotor
+from model.turbine.aero.dynamic_inflow import DynamicInflow
+from model.turbine.aero.performance import rotor_derivatives
+from model.turbine.control.schedule import RotorSchedule
+from model.turbine.control.simulation import steady_state
+from model.turbine.control.tangent import tangent_rotor
 
 SPAR = case_folder("oc3_spar") / "oc3.fowt"  # its radiation is the quickest to fit
 SEA = fowtio.SeaState(significant_height=3.0, peak_period=10.0)
@@ -219,7 +219,8 @@ def test_the_blade_pitch_input_without_a_deck(oc4_folder, results):
 
 @pytest.mark.extended
 def test_a_failed_wave_fit_is_repeated_with_a_longer_advance(monkeypatch):
-    monkeypatch.setattr("model.reduce.excitation._SHIFTS", ((0.5, 8),))  # too short to be causal
+    too_short = ((0.5, 8),)  # to be causal
+    monkeypatch.setattr("model.state_space.excitation._SHIFTS", too_short)
     found = fowtio.state_space(SPAR, "storm")
     assert found.time_advance == 90.0
     assert found.check.passed, found

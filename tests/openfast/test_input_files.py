@@ -9,18 +9,18 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-from fowtio.deck.deck import read_deck
 from fowtio.errors import ModelError
+from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.edit import moved, set_channels
 from fowtio.formats.openfast.input import read_input
+from fowtio.openfast.runs import Plan, find_program, reference_table, run_all, write_runs
 from fowtio.progress import sent_to
 from fowtio.resources import case_folder
-from fowtio.study.case import load
-from fowtio.validation.openfast.runs import Plan, find_program, reference_table, run_all, write_runs
-from model.aero.aerodynamics import Parked
+from fowtio.study.study_file import load
 from model.conventions import PLATFORM_DOFS
 from model.mooring.system import mooring_state
-from model.structure.blade import BLADE_DOFS
+from model.turbine.aero.aerodynamics import Parked
+from model.turbine.structure.blade import BLADE_DOFS
 
 # What OpenFAST 5.0 reads in this order: registry of AeroDyn (AeroDyn_IO) and ServoDyn (ServoDyn_IO)
 AERODYN = """

@@ -12,14 +12,14 @@ import numpy as np
 import pytest
 
 from fowtio.errors import ModelError, OutputError
-from fowtio.fmu.simulation.discon import BladedController, installed_rosco
+from fowtio.export.fmu.simulation.discon import BladedController, installed_rosco
 from fowtio.formats.openfast.discon import read_parameters
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.native import named_libraries
+from fowtio.openfast.controller import compile_baseline
+from fowtio.openfast.runs import Plan, find_program, write_runs
 from fowtio.resources import case_folder
-from fowtio.study.case import load
-from fowtio.validation.openfast.controller import compile_baseline
-from fowtio.validation.openfast.runs import Plan, find_program, write_runs
+from fowtio.study.study_file import load
 
 pytestmark = pytest.mark.extended
 

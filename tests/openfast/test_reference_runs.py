@@ -8,9 +8,9 @@ import pytest
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.input import read_input
+from fowtio.openfast.runs import Plan, record, write_runs
 from fowtio.resources import case_folder
-from fowtio.study.case import load
-from fowtio.validation.openfast.runs import Plan, record, write_runs
+from fowtio.study.study_file import load
 
 
 def write_storm(study, folder):

@@ -8,13 +8,13 @@ import pytest
 import fowtio
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.variants import analyse_designs, can_batch
-from fowtio.optimisation.evaluate import evaluate
-from fowtio.optimisation.run import designs_of
-from model.aero.aerodynamics import Parked
-from model.design.quantities import QUANTITIES, RESPONSE, Constraint, check_name
-from model.design.space import DesignSpace, DesignVariable
+from fowtio.design.optimisation.evaluate import evaluate
+from fowtio.design.optimisation.run import designs_of
 from model.environment.current import Current
 from model.environment.sea import SeaState
+from model.sizing.quantities import QUANTITIES, RESPONSE, Constraint, check_name
+from model.sizing.space import DesignSpace, DesignVariable
+from model.turbine.aero.aerodynamics import Parked
 
 pytestmark = pytest.mark.extended
 

@@ -8,18 +8,18 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.design.optimisation.archive import Archive
+from fowtio.design.optimisation.command import _export_fmu
+from fowtio.design.optimisation.evaluate import evaluate
+from fowtio.design.optimisation.report import optimisation_document
+from fowtio.design.optimisation.run import designs_of, optimise_study
+from fowtio.design.optimisation.sensitivity import findings_of
 from fowtio.errors import CaseError
-from fowtio.optimisation.archive import Archive
-from fowtio.optimisation.command import _export_fmu
-from fowtio.optimisation.evaluate import evaluate
-from fowtio.optimisation.report import optimisation_document
-from fowtio.optimisation.run import designs_of, optimise_study
-from fowtio.optimisation.sensitivity import findings_of
 from fowtio.report.folder import write_document
 from fowtio.resources import case_folder
-from fowtio.study.hull import changed_hull, hull_dimensions, read_hull
-from model.design.quantities import Constraint, Evaluation
-from model.design.space import DesignSpace, DesignVariable
+from fowtio.study.hull.file import changed_hull, hull_dimensions, read_hull
+from model.sizing.quantities import Constraint, Evaluation
+from model.sizing.space import DesignSpace, DesignVariable
 
 pytestmark = pytest.mark.extended
 

@@ -11,18 +11,18 @@ import numpy as np
 import pytest
 from scipy.special import ndtr
 
-import fowtio.optimisation.archive as history
+import fowtio.design.optimisation.archive as history
+from fowtio.design.optimisation.archive import Archive
+from fowtio.design.optimisation.evaluate import evaluate
+from fowtio.design.optimisation.genetic import algorithm_of, evolve
+from fowtio.design.optimisation.run import designs_of, optimise_study
+from fowtio.design.optimisation.search import pareto_front, polish, search
 from fowtio.errors import CaseError, ModelError
-from fowtio.optimisation.archive import Archive
-from fowtio.optimisation.evaluate import evaluate
-from fowtio.optimisation.genetic import algorithm_of, evolve
-from fowtio.optimisation.run import designs_of, optimise_study
-from fowtio.optimisation.search import pareto_front, polish, search
 from fowtio.parallel import workers
 from fowtio.study.optimisation import FrequencyBand, load_optimisation
-from model.design.quantities import Evaluation
-from model.design.space import DesignSpace, DesignVariable
-from model.metocean.joint_distribution import variable_to_normal
+from model.environment.metocean.joint_distribution import variable_to_normal
+from model.sizing.quantities import Evaluation
+from model.sizing.space import DesignSpace, DesignVariable
 
 pytestmark = pytest.mark.extended
 

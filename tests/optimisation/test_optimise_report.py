@@ -12,17 +12,17 @@ import numpy as np
 import pytest
 from openpyxl import load_workbook
 
-from fowtio.optimisation import tables
-from fowtio.optimisation.report import optimisation_document
-from fowtio.optimisation.run import optimise_study
-from fowtio.optimisation.sensitivity import findings_of
-from fowtio.optimisation.statements import assumptions, sensitivity_statement
+from fowtio.design.optimisation import tables
+from fowtio.design.optimisation.report import optimisation_document
+from fowtio.design.optimisation.run import optimise_study
+from fowtio.design.optimisation.sensitivity import findings_of
+from fowtio.design.optimisation.statements import assumptions, sensitivity_statement
 from fowtio.report.folder import write_document
 from fowtio.report.serialise import plain
 from fowtio.report.terminal import print_document
 from fowtio.study.optimisation import FrequencyBand, Published, load_optimisation
-from model.design.quantities import QUANTITIES, Constraint, split_name
-from model.design.space import DIMENSIONS, DesignVariable
+from model.sizing.quantities import QUANTITIES, Constraint, split_name
+from model.sizing.space import DIMENSIONS, DesignVariable
 from validation.scripts import published_designs
 
 pytestmark = pytest.mark.extended

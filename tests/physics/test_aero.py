@@ -13,11 +13,13 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 import fowtio
-from fowtio.analysis.assembly import steady_case
-from fowtio.analysis.study_points import assemble_study
-from fowtio.deck.turbine.elastodyn import read_elastodyn
+from fowtio.analysis.load_case_points import steady_case
+from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.openfast.rotor_table import read_rotor_table
-from model.aero.performance import (
+from fowtio.study.building.operating_points import assemble_study
+from model.conventions import PLATFORM_DOFS, rotation, skew
+from model.environment.rotor_wind import rotor_sensitivity
+from model.turbine.aero.performance import (
     RotorDerivatives,
     RotorFrame,
     RotorPerformance,
@@ -33,10 +35,8 @@ from model.aero.performance import (
     spinning_inertia,
     wind_from_load,
 )
-from model.conventions import PLATFORM_DOFS, rotation, skew
-from model.environment.rotor_wind import rotor_sensitivity
-from model.structure.matrices import structural_matrices
-from model.structure.tower import TOWER_MODES, tower_modes
+from model.turbine.structure.matrices import structural_matrices
+from model.turbine.structure.tower import TOWER_MODES, tower_modes
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 TURBINE = VALIDATION / "oc4_deepcwind" / "linearisation" / "turbine"

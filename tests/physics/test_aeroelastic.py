@@ -7,15 +7,15 @@ import pytest
 from scipy.spatial.distance import cdist
 
 import fowtio
-from model.aeroelastic import turbine as module
-from model.aeroelastic.aerodynamics import Airflow
-from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.environment.wind import MeanWind, WindState, coherence_rate, side_spectra, wind_spectrum
 from model.environment.wind_grid import WindGrid
-from model.structure.blade import BLADE_DOFS
-from model.structure.interface import MatrixTurbine
-from model.structure.kinematics import BLADES, COORDINATES, BladePoints, Kinematics
-from model.structure.loads import MeanState
+from model.turbine.aeroelastic import turbine as module
+from model.turbine.aeroelastic.aerodynamics import Airflow
+from model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
+from model.turbine.structure.blade import BLADE_DOFS
+from model.turbine.structure.interface import MatrixTurbine
+from model.turbine.structure.kinematics import BLADES, COORDINATES, BladePoints, Kinematics
+from model.turbine.structure.loads import MeanState
 
 SPEED = 1.2  # rad/s
 EXACT = 1e-6  # relative error of the central differences

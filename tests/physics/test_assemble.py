@@ -77,8 +77,8 @@ def test_linear_equilibrium(seed):
 
 
 def _system(parts, hydro=None):
-    from model.drag.elements import no_drag
-    from model.structure.turbine import TurbineMatrices
+    from model.hydro.drag.elements import no_drag
+    from model.turbine.structure.turbine import TurbineMatrices
 
     zero, line = np.zeros((6, 6)), np.zeros(6)
     none = TurbineMatrices(

@@ -5,17 +5,17 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.deck.aerodyn import read_aerodynamics
-from fowtio.deck.deck import read_deck
+from fowtio.formats.deck.aerodyn import read_aerodynamics
+from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.rotor_table import read_rotor_table
-from model.aero.blade_element import (
+from model.turbine.aero.blade_element import (
     BladeElementRotor,
     BladeSections,
     WakeModel,
     blade_performance,
     rotor_loads,
 )
-from model.aero.performance import operating_turbine, rotor_derivatives
+from model.turbine.aero.performance import operating_turbine, rotor_derivatives
 from validation.scripts.rotor_table import write_rotor_table
 
 ANGLE = np.radians(np.arange(-720, 721) / 4)

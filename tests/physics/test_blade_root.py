@@ -6,10 +6,10 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.study_points import assemble_study
 from fowtio.results.tables import statistics_table
+from fowtio.study.building.operating_points import assemble_study
 from model.environment.sea import SeaState
-from model.rotor.response import ROTOR_SIGNALS
+from model.turbine.control.response import ROTOR_SIGNALS
 
 # OpenFAST 5.0.0 with ROSCO 2.10.6, flexible blades, an hour of each state: mean, standard deviation
 # and damage-equivalent range (Wöhler exponent 4, 1 Hz) of RootMyb1 [MN m], and the standard

@@ -5,11 +5,11 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.floater.turbine import read_turbine
-from model.aero.performance import RotorDerivatives, rotor_derivatives
-from model.rotor.schedule import TORQUE_LAWS, RotorSchedule, pitch_gains
-from model.rotor.simulation import ControlledRotor
-from model.rotor.tangent import tangent_rotor
+from fowtio.design.floater.turbine import read_turbine
+from model.turbine.aero.performance import RotorDerivatives, rotor_derivatives
+from model.turbine.control.schedule import TORQUE_LAWS, RotorSchedule, pitch_gains
+from model.turbine.control.simulation import ControlledRotor
+from model.turbine.control.tangent import tangent_rotor
 
 INERTIA = 43_784_725.0
 RATED = 12.1 * np.pi / 30

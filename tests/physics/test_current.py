@@ -8,15 +8,15 @@ from scipy import integrate, stats
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.study_points import assemble_study
-from model.drag.elements import (
+from fowtio.study.building.operating_points import assemble_study
+from model.environment.current import Current, current_velocity
+from model.hydro.drag.elements import (
     DragMembers,
     borgman_coefficients,
     mean_drag_increase,
     mean_flow_coefficients,
     steady_drag,
 )
-from model.environment.current import Current, current_velocity
 
 
 def test_profiles():

@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 from whole_linearisation import direct_transfer, wave_input
 
-from model.linearisation.state_space import Linearisation
+from model.turbine.linearisation.state_space import Linearisation
 
 M, B, C = 2.0, 0.3, 5.0
 WAVE = "HD Extended input: wave elevation at platform ref point, m"

@@ -6,9 +6,15 @@ import numpy as np
 import pytest
 from scipy import stats
 
-from model.metocean.contours import crest, reliability_index
-from model.metocean.fit import VariableForm, bootstrap, fit_joint, fit_variable, site_forms
-from model.metocean.joint_distribution import (
+from model.environment.metocean.contours import crest, reliability_index
+from model.environment.metocean.fit import (
+    VariableForm,
+    bootstrap,
+    fit_joint,
+    fit_variable,
+    site_forms,
+)
+from model.environment.metocean.joint_distribution import (
     HEIGHT,
     PERIOD,
     WIND,

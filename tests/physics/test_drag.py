@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 from scipy.special import ellipe
 
 from model.conventions import rotation
-from model.drag.elements import (
+from model.hydro.drag.elements import (
     DragMembers,
     borgman_coefficients,
     element_motion,

@@ -6,10 +6,10 @@ import numpy as np
 import pytest
 from hydro_cases import with_wave_drift
 
-from model.drag.surface import SurfaceDrag
 from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState, wave_spectrum
 from model.frequencies import frequency_grid, integration_weights
+from model.hydro.drag.surface import SurfaceDrag
 from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record, with_drift_of
 from model.system.assemble import equilibrium

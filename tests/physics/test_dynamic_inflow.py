@@ -3,8 +3,8 @@
 import numpy as np
 import pytest
 
-from model.aero.dynamic_inflow import DynamicInflow
-from model.rotor.time_step import CoefficientTable, Wake, equivalent_wind
+from model.turbine.aero.dynamic_inflow import DynamicInflow
+from model.turbine.control.time_step import CoefficientTable, Wake, equivalent_wind
 
 RADIUS, STEP, WIND = 89.2, 0.05, 16.0
 # d(induced wind)/d(wind) that gives the ratio of OpenFAST's slopes of the thrust with a frozen wake

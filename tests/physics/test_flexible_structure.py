@@ -7,10 +7,10 @@ import pytest
 
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.rigid_body import RigidBody
-from model.structure.blade import Blade
-from model.structure.matrices import elastodyn_mass, structural_matrices
-from model.structure.tower import TOWER_MODES, Tower
-from model.structure.turbine import Drivetrain, Rotor, TurbineStructure
+from model.turbine.structure.blade import Blade
+from model.turbine.structure.matrices import elastodyn_mass, structural_matrices
+from model.turbine.structure.tower import TOWER_MODES, Tower
+from model.turbine.structure.turbine import Drivetrain, Rotor, TurbineStructure
 
 G, ELEMENTS, LENGTH, DENSITY = 9.81, 400, 60.0, 300.0
 SQUARE = [1.0, 0, 0, 0, 0]  # the shape x^2, whose integrals are known

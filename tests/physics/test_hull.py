@@ -8,13 +8,13 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from line_samples import catenary
 
-from model.design import families
-from model.design.families import semisubmersible
-from model.design.floater import TurbineMass, float_hull
-from model.design.hull import Hull, Member, morison_members
-from model.design.lines import LineType, length_for_stiffness, spread_mooring, state_under_thrust
+from model.hydro.strip.drag import drag_members
 from model.mooring.system import mooring_state
-from model.strip.drag import drag_members
+from model.sizing import families
+from model.sizing.families import semisubmersible
+from model.sizing.floater import TurbineMass, float_hull
+from model.sizing.hull import Hull, Member, morison_members
+from model.sizing.lines import LineType, length_for_stiffness, spread_mooring, state_under_thrust
 
 FIVE_MW = TurbineMass(mass=599_718.0, height=70.0)  # NREL/TP-500-47535
 OC4 = replace(families.oc4(), ballast_density=1025.0)

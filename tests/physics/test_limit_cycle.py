@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 from scipy.integrate import solve_ivp
 
-from model.drag.elements import no_drag
+from model.hydro.drag.elements import no_drag
 from model.system.assemble import equilibrium, natural_modes
 from model.system.limit_cycle import limit_amplitude
 

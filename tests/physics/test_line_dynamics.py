@@ -7,7 +7,7 @@ import pytest
 from scipy.linalg import eigh
 from scipy.optimize import brentq
 
-from fowtio.deck.deck import read_deck
+from fowtio.formats.deck.deck import read_deck
 from fowtio.resources import case_folder
 from model.environment.airy import wavenumber
 from model.mooring.coupling import lines_and_shapes, platform_lines

@@ -10,14 +10,14 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from lin_samples import rotation_step_error, with_load_inputs
 
-from fowtio.analysis.study_points import assemble_study
-from fowtio.deck.deck import read_deck
+from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS, rotation
-from model.linearisation.mbc import mean_mass
-from model.linearisation.state_space import Linearisation
-from model.linearisation.turbine import fixed_frame, in_model_axes, second_order
-from model.structure.matrices import structural_matrices
+from model.turbine.linearisation.mbc import mean_mass
+from model.turbine.linearisation.state_space import Linearisation
+from model.turbine.linearisation.turbine import fixed_frame, in_model_axes, second_order
+from model.turbine.structure.matrices import structural_matrices
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
 G = 9.80665

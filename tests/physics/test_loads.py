@@ -12,8 +12,8 @@ from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.loads.channels import channel_response, channel_rows, linear_outputs, response_spectra
 from model.mooring.system import mooring_state
-from model.structure.interface import MatrixTurbine
 from model.system.response import solve
+from model.turbine.structure.interface import MatrixTurbine
 
 G = 9.80665
 # Tower and rotor-nacelle assembly of the embedded turbine as OpenFAST 5.0 has them: mass, first and

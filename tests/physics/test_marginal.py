@@ -5,8 +5,12 @@ import pytest
 from scipy.special import gamma, ndtr
 
 from fowtio.study.site import load_site
-from model.metocean.contours import reliability_index
-from model.metocean.joint_distribution import marginal_mean, marginal_return_value, sample
+from model.environment.metocean.contours import reliability_index
+from model.environment.metocean.joint_distribution import (
+    marginal_mean,
+    marginal_return_value,
+    sample,
+)
 
 
 def test_the_first_variable_is_a_weibull_distribution_in_closed_form():

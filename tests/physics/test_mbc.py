@@ -7,7 +7,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.linearisation.mbc import (
+from model.turbine.linearisation.mbc import (
     azimuth_average,
     blade_count,
     blade_groups,
@@ -17,8 +17,8 @@ from model.linearisation.mbc import (
     periodicity,
     quasi_static,
 )
-from model.linearisation.modes import NamedModes, state_space_modes, track
-from model.linearisation.state_space import RATE, Linearisation
+from model.turbine.linearisation.modes import NamedModes, state_space_modes, track
+from model.turbine.linearisation.state_space import RATE, Linearisation
 
 
 def rotor(

@@ -7,8 +7,7 @@ import pytest
 from scipy.integrate import solve_ivp
 from test_line_dynamics import catenary, moorings, narrow_sea
 
-from fowtio.analysis.build import with_line_dynamics
-from model.design.damage import line_failures, power_cables
+from fowtio.study.building.model import with_line_dynamics
 from model.environment.current import Current
 from model.mooring.coupling import lines_and_shapes, platform_lines
 from model.mooring.dynamic import at_frequencies, line_response
@@ -17,6 +16,7 @@ from model.mooring.rope import StrainCurve, complex_stiffness
 from model.mooring.seabed import Bathymetry
 from model.mooring.spans import omitted_tension, solve_spans
 from model.mooring.system import line_profiles, mooring_state
+from model.sizing.damage import line_failures, power_cables
 
 REST = np.zeros(6)
 NEUTRAL = {"mass": 1025 * np.pi / 4 * 0.1**2, "diameter": 0.1, "stiffness": 1e8}

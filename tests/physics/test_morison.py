@@ -11,9 +11,9 @@ from model.conventions import point_motion, rotation
 from model.environment.airy import wavenumber
 from model.hydro.coefficients import excitation_at, of_members, with_members
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
-from model.strip.inertia import inertia_elements
-from model.strip.members import Joint, Members, StripMember
-from model.strip.shape import MemberShape, buoyancy
+from model.hydro.strip.inertia import inertia_elements
+from model.hydro.strip.members import Joint, Members, StripMember
+from model.hydro.strip.shape import MemberShape, buoyancy
 
 RHO, G, DEPTH = 1025.0, 9.81, 100.0
 WATER = {"density": RHO, "gravity": G, "depth": DEPTH}

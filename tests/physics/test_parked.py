@@ -8,23 +8,23 @@ import pytest
 import fowtio
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import operating_points
-from fowtio.checks.equilibrium import _rotor_damping
-from fowtio.deck.aerodyn import read_aerodynamics
-from fowtio.deck.deck import read_deck
 from fowtio.errors import ModelError
-from model.aero.aerodynamics import Aerodynamics, Parked
-from model.aero.blade_element import BladeSections
-from model.aero.tower import TowerDrag, with_tower_drag
-from model.aeroelastic.aerodynamics import Airflow
-from model.aeroelastic.stability import blade_damping
-from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
+from fowtio.formats.deck.aerodyn import read_aerodynamics
+from fowtio.formats.deck.deck import read_deck
+from fowtio.results.checks.equilibrium import _rotor_damping
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.environment.wind import MeanWind, WindState
 from model.environment.wind_grid import WindGrid
-from model.structure.kinematics import COORDINATES, PITCH, Kinematics
-from model.structure.loads import MeanState
-from model.structure.matrices import structural_matrices
+from model.turbine.aero.aerodynamics import Aerodynamics, Parked
+from model.turbine.aero.blade_element import BladeSections
+from model.turbine.aero.tower import TowerDrag, with_tower_drag
+from model.turbine.aeroelastic.aerodynamics import Airflow
+from model.turbine.aeroelastic.stability import blade_damping
+from model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
+from model.turbine.structure.kinematics import COORDINATES, PITCH, Kinematics
+from model.turbine.structure.loads import MeanState
+from model.turbine.structure.matrices import structural_matrices
 
 MODES = ("tower_fa1",)
 ANGLE = np.radians(np.arange(-180.0, 181.0, 1.0))

@@ -9,7 +9,7 @@ from model.loads.extremes import expected_deviations, upcrossing_rate
 from model.loads.fatigue import stress_moments
 from model.loads.periodic import Harmonics, added_extremes
 from model.loads.synthesis import counted_del
-from model.rotor.cycles import record_damage
+from model.turbine.control.cycles import record_damage
 from validation.tools.gaussian import gaussian_histories
 
 OMEGA = np.geomspace(0.005, 20.0, 400)

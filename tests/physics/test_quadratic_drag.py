@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 from scipy.integrate import solve_ivp
 
-from model.drag.elements import no_drag
+from model.hydro.drag.elements import no_drag
 from model.loads.channels import linear_outputs
 from model.system.assemble import equilibrium
 from model.timeseries.harmonic_balance import record_channels, record_model, solve_record

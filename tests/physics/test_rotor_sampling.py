@@ -6,9 +6,9 @@ import pytest
 
 from model import fourier
 from model.dynamics.excitation import Excitation
-from model.rotor.closed_loop import RotorStatistics
-from model.rotor.cycles import record_damage, transition_damage
-from model.rotor.records import STEPS, random_records
+from model.turbine.control.closed_loop import RotorStatistics
+from model.turbine.control.cycles import record_damage, transition_damage
+from model.turbine.control.records import STEPS, random_records
 
 
 def counted(series):

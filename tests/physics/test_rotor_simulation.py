@@ -6,11 +6,11 @@ import numpy as np
 import pytest
 from rotor_in_wind import simulate
 
-from model.aero.performance import RotorPerformance, rotor_derivatives
 from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState
-from model.rotor.closed_loop import RotorInWind, sample_at_rest
-from model.rotor.controller import (
+from model.turbine.aero.performance import RotorPerformance, rotor_derivatives
+from model.turbine.control.closed_loop import RotorInWind, sample_at_rest
+from model.turbine.control.controller import (
     Filter,
     MotionFeedback,
     PitchControl,
@@ -20,9 +20,9 @@ from model.rotor.controller import (
     WindEstimator,
     low_pass,
 )
-from model.rotor.records import random_records
-from model.rotor.simulation import OUTPUTS, ControlledRotor, steady_state
-from model.rotor.tangent import tangent_rotor
+from model.turbine.control.records import random_records
+from model.turbine.control.simulation import OUTPUTS, ControlledRotor, steady_state
+from model.turbine.control.tangent import tangent_rotor
 
 RADIUS, INERTIA, SPEED, TORQUE = 63.0, 4.4e7, 1.267, 4.18e6
 NOTHING = np.zeros(0)

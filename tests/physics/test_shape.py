@@ -12,9 +12,9 @@ from model.hydro.qtf import QTF
 from model.loads.channels import channel_response, make_outputs, response_spectra
 from model.loads.extremes import hermite_ratio
 from model.loads.non_gaussian import channel_shape
-from model.rotor.cumulants import thrust_cumulants
 from model.system.assemble import equilibrium
 from model.system.response import solve
+from model.turbine.control.cumulants import thrust_cumulants
 
 SEA = SeaState(kind="jonswap", significant_height=8.0, peak_period=11.0, gamma=2.0)
 DATA = np.linspace(0.25, 1.6, 28)

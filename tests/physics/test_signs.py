@@ -8,9 +8,9 @@ import pytest
 from model.dynamics.excitation import input_spectra
 from model.environment.airy import wave_kinematics, wavenumber
 from model.environment.sea import SeaState, wave_spectrum
-from model.rotor.response import NacelleMotion
 from model.system.assemble import equilibrium
 from model.system.response import solve
+from model.turbine.control.response import NacelleMotion
 
 STILL = SeaState(kind="still")
 

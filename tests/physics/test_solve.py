@@ -24,15 +24,15 @@ from model.loads.channels import about_mean, channel_response, response_spectra
 from model.loads.fatigue import stress_moments
 from model.loads.lifetime import channel_moments
 from model.mooring.system import mooring_state, usual_dynamics
-from model.structure.contributions import (
+from model.system.assemble import assemble, equilibrium, to_platform
+from model.system.designs import equilibria, solve_designs
+from model.system.response import solve
+from model.turbine.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,
     turbine_contribution,
 )
-from model.structure.turbine import TurbineMatrices, platform_matrices
-from model.system.assemble import assemble, equilibrium, to_platform
-from model.system.designs import equilibria, solve_designs
-from model.system.response import solve
+from model.turbine.structure.turbine import TurbineMatrices, platform_matrices
 
 STILL = SeaState(kind="still")
 G = 9.80665

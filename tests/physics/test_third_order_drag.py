@@ -7,15 +7,15 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.drag.elements import DragMembers, no_drag
-from model.drag.forces import MorisonDrag
-from model.drag.linearisation import QuadraticDamping
-from model.drag.third_order import C3, PlatformRates, group_elements, third_order_terms
 from model.dynamics.dofs import RigidMotion
 from model.dynamics.excitation import input_spectra
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.frequencies import frequency_grid, integration_weights
+from model.hydro.drag.elements import DragMembers, no_drag
+from model.hydro.drag.forces import MorisonDrag
+from model.hydro.drag.linearisation import QuadraticDamping
+from model.hydro.drag.third_order import C3, PlatformRates, group_elements, third_order_terms
 from model.system.assemble import equilibrium
 from model.system.response import solve
 from model.timeseries.harmonic_balance import record_model, solve_record

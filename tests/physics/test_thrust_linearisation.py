@@ -8,10 +8,10 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
-from model.aero.performance import RotorPerformance
-from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
-from model.structure.turbine import TurbineMatrices
+from fowtio.study.building.operating_points import assemble_study
+from model.turbine.aero.performance import RotorPerformance
+from model.turbine.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
+from model.turbine.structure.turbine import TurbineMatrices
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 RATIO, PITCH = np.linspace(2.0, 14.0, 49), np.radians(np.linspace(-5.0, 25.0, 31))

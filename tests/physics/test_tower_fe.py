@@ -11,20 +11,20 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from scipy.optimize import brentq
 
-from fowtio.deck.turbine.elastodyn import read_elastodyn
+from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from model.conventions import rigid_mass
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import infinite_added_mass
-from model.structure.matrices import rotor_nacelle, structural_matrices
-from model.structure.tower import TOWER_MODES, Tower
-from model.structure.tower_fe import (
+from model.turbine.structure.matrices import rotor_nacelle, structural_matrices
+from model.turbine.structure.tower import TOWER_MODES, Tower
+from model.turbine.structure.tower_fe import (
     bending_modes,
     clamped_frequencies,
     fit_polynomials,
     tower_matrices,
     with_modes,
 )
-from model.structure.turbine import platform_matrices
+from model.turbine.structure.turbine import platform_matrices
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 G = 9.80665

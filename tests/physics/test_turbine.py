@@ -12,14 +12,14 @@ from numpy.polynomial import Polynomial
 
 from model.conventions import PLATFORM_DOFS, rigid_mass, weight_stiffness
 from model.dynamics.rigid_body import RigidBody
-from model.structure.matrices import (
+from model.turbine.structure.matrices import (
     gradient_forces,
     rotor_nacelle,
     structural_matrices,
     tower_top_motion,
 )
-from model.structure.tower import TOWER_MODES, Tower, polynomial, tower_modes
-from model.structure.turbine import Rotor, TurbineStructure
+from model.turbine.structure.tower import TOWER_MODES, Tower, polynomial, tower_modes
+from model.turbine.structure.turbine import Rotor, TurbineStructure
 
 G = 9.80665
 LENGTH, EI, MU = 80.0, 5e11, 4000.0  # m, N m2, kg/m

@@ -12,9 +12,9 @@ import pandas as pd
 import pytest
 from scipy.special import hankel2
 
-from fowtio.deck.aerofoils import aerofoil_constants, polar_table
-from model.aero.blade_element import BladeSections
-from model.aero.unsteady import MODELS, UnsteadyAerofoils, unsteady_slopes
+from fowtio.formats.deck.aerofoils import aerofoil_constants, polar_table
+from model.turbine.aero.blade_element import BladeSections
+from model.turbine.aero.unsteady import MODELS, UnsteadyAerofoils, unsteady_slopes
 
 VALIDATION = Path(__file__).parents[2] / "validation"
 DRIVER = pd.read_csv(Path(__file__).with_name("unsteady_aerofoils.csv"))

@@ -12,7 +12,7 @@ import pandas as pd
 import pytest
 
 import fowtio
-from model.aero.dynamic_inflow import DynamicInflow
+from model.turbine.aero.dynamic_inflow import DynamicInflow
 
 FOLDER = Path(__file__).resolve().parent
 VALIDATION = FOLDER.parents[1] / "validation"

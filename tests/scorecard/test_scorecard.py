@@ -12,14 +12,14 @@ import pandas as pd
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import named_case
+from fowtio.analysis.load_case_points import named_case
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.timeseries import TimeSeries
-from fowtio.study.case import STUDY_FILE, load
-from fowtio.study.writing import form_text
+from fowtio.study.forms.writing import form_text
+from fowtio.study.study_file import STUDY_FILE, load
 from validation.tools.scorecard import draw, references, report, score, simulate
 
 pytestmark = pytest.mark.extended

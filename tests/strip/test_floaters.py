@@ -8,8 +8,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.deck.deck import read_deck
 from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.edit import set_table, set_values
 from model.environment.sea import wave_spectrum
 from model.timeseries.harmonic_balance import record_channels, record_model, solve_record

@@ -10,12 +10,11 @@ import pytest
 from hydro_cases import with_wave_drift
 
 import fowtio
-from fowtio.deck.deck import read_deck
-from fowtio.deck.hydro import deck_hydro
-from fowtio.deck.qtf import stretches_waves
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.hydro import deck_hydro
+from fowtio.formats.deck.qtf import stretches_waves
 from fowtio.resources import case_folder
 from model.conventions import PLATFORM_DOFS
-from model.drag.elements import steady_drag
 from model.dynamics.excitation import input_spectra
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
@@ -23,10 +22,11 @@ from model.dynamics.solve import solve
 from model.environment.current import Current, current_velocity
 from model.frequencies import integration_weights
 from model.hydro.coefficients import excitation_at
+from model.hydro.drag.elements import steady_drag
 from model.hydro.qtf import QTF
-from model.strip.drag import drag_members, surface_drag
-from model.structure.contributions import hydrostatic_contribution, platform_contribution
+from model.hydro.strip.drag import drag_members, surface_drag
 from model.system.response import drag_forces
+from model.turbine.structure.contributions import hydrostatic_contribution, platform_contribution
 
 STORED = json.loads(cases.REFERENCE.read_text())
 ARM = np.repeat([1.0, 10.0], 3)  # m, which makes moments comparable with forces

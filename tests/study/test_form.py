@@ -9,9 +9,9 @@ from hypothesis import strategies as st
 
 import fowtio
 from fowtio.errors import CaseError, FormatError
-from fowtio.study.form import Form, FormTable, Value, check_mapping, read_form
-from fowtio.study.kinds import FILE, FILES, FLAG, TEXT, WORDS, choice, number, numbers
-from fowtio.study.writing import form_text
+from fowtio.study.forms.form import Form, FormTable, Value, check_mapping, read_form
+from fowtio.study.forms.kinds import FILE, FILES, FLAG, TEXT, WORDS, choice, number, numbers
+from fowtio.study.forms.writing import form_text
 from validation.tools.pages import reference_page
 
 FORM = Form(

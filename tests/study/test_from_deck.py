@@ -9,11 +9,11 @@ import numpy as np
 import pytest
 from typer.testing import CliRunner
 
-from fowtio.analysis.study_points import assemble_study
 from fowtio.cli import app
 from fowtio.errors import FowtioError
-from fowtio.study.case import load
+from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.from_deck import write_deck_study
+from fowtio.study.study_file import load
 
 OC4 = Path(__file__).resolve().parents[2] / "validation" / "oc4_deepcwind"
 ROSCO = """! Controller input of the tests

@@ -4,7 +4,7 @@ import pytest
 
 from fowtio.errors import CaseError, FormatError
 from fowtio.resources import case_folder
-from fowtio.study.hull import read_hull
+from fowtio.study.hull.file import read_hull
 
 
 @pytest.fixture

@@ -7,9 +7,9 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.series.read import read_timeseries
 from fowtio.resources import case_folder
+from fowtio.study.building.operating_points import assemble_study
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.reference.rotor_wind import (
     AERODYNAMIC,

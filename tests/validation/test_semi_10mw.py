@@ -1,8 +1,8 @@
 """The 10 MW semisubmersible against OpenFAST, by the tolerances of its study."""
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
 from fowtio.resources import case_folder
+from fowtio.study.building.operating_points import assemble_study
 
 
 def test_the_10_mw_model_meets_its_tolerances():

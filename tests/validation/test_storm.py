@@ -8,8 +8,8 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.timeseries import TimeSeries
+from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.load_cases import Parked
 from fowtio.study.references import Reference
 from model.environment.sea import wave_spectrum

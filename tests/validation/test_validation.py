@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import as_assembly
+from fowtio.analysis.load_case_points import as_assembly
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.series.channels import ChannelName, find_channel
 from fowtio.formats.timeseries import TimeSeries

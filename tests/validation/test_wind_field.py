@@ -10,7 +10,7 @@ from fowtio.formats.openfast.turbsim import WindField
 from fowtio.validation.reference import rotor_wind
 from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
 from model.environment.rotor_wind import rotor_sensitivity
-from model.structure.frame import Frame
+from model.turbine.structure.frame import Frame
 
 
 @pytest.fixture

@@ -27,15 +27,15 @@ from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.report.chart import BLUE, INK, SMALL, Axis, Chart, Curve, single_panel
 from fowtio.report.plot import save_figure
-from model.aeroelastic.aerodynamics import AerodynamicLoads
-from model.aeroelastic.turbine import AeroelasticTurbine
 from model.conventions import attitude_rate, euler_angles
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
-from model.structure.kinematics import COORDINATES, DRIVETRAIN, GENERATOR, PITCH, YAW
-from model.structure.loads import LinearLoads, structural_loads
-from model.structure.turbine import platform_matrices
 from model.system.response import solve
+from model.turbine.aeroelastic.aerodynamics import AerodynamicLoads
+from model.turbine.aeroelastic.turbine import AeroelasticTurbine
+from model.turbine.structure.kinematics import COORDINATES, DRIVETRAIN, GENERATOR, PITCH, YAW
+from model.turbine.structure.loads import LinearLoads, structural_loads
+from model.turbine.structure.turbine import platform_matrices
 
 ROOT = Path(__file__).parents[2]
 DECKS = {"semi_5mw": "NREL 5 MW", "semi_15mw": "IEA 15 MW", "semi_22mw": "IEA 22 MW"}

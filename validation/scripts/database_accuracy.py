@@ -16,8 +16,8 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.floater.bem.database import database_plan, read_database
-from fowtio.floater.bem.family import (
+from fowtio.design.bem.database import database_plan, read_database
+from fowtio.design.bem.family import (
     DIMENSIONS,
     DatabasePlan,
     fingerprint,
@@ -26,19 +26,19 @@ from fowtio.floater.bem.family import (
     reduced,
     solve_size,
 )
-from fowtio.floater.bem.solver import green_function
-from fowtio.floater.coefficient_drawing import COEFFICIENT_TITLES
-from fowtio.floater.turbine import ten_megawatt, ten_megawatt_floater
+from fowtio.design.bem.solver import green_function
+from fowtio.design.floater.turbine import ten_megawatt, ten_megawatt_floater
 from fowtio.parallel import workers
 from fowtio.report.chart import COLOURS, HALF, INK, Chart, Curve, single_panel
 from fowtio.report.document import Document, Rows
 from fowtio.report.plot import save_figure
 from fowtio.report.terminal import print_document
+from fowtio.results.report.coefficients import COEFFICIENT_TITLES
 from model.describe import internal, quantity, reported
-from model.design.families import semisubmersible
-from model.design.lines import LineType
 from model.hydro.database import HydroDatabase, full_matrix, interpolate
-from model.structure.contributions import platform_contribution, turbine_contribution
+from model.sizing.families import semisubmersible
+from model.sizing.lines import LineType
+from model.turbine.structure.contributions import platform_contribution, turbine_contribution
 
 CHAIN = LineType(mass_per_length=226.7, diameter=0.1083, axial_stiffness=1.507e9)
 NAMES = (

@@ -16,8 +16,8 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
-from fowtio.study.case import load
-from fowtio.validation.openfast.runs import Plan, find_program, run_all, write_runs
+from fowtio.openfast.runs import Plan, find_program, run_all, write_runs
+from fowtio.study.study_file import load
 from fowtio.validation.results import ChannelComparison
 from fowtio.validation.study import validate_study
 from model.environment.sea import SeaState

@@ -13,10 +13,10 @@ import numpy as np
 import pandas as pd
 
 import fowtio
-from fowtio.analysis.rainflow import rainflow_del
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.lifetime.fatigue.results import FatigueSettings, LifetimeLoads
 from fowtio.lifetime.load_cases import within_turbine_data
+from fowtio.results.rainflow import rainflow_del
 from model.loads.channels import channel_response, response_spectra
 from model.loads.fatigue import (
     STEEL_EXPONENT,

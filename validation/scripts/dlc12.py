@@ -10,7 +10,7 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
-from fowtio.study.case import load
+from fowtio.study.study_file import load
 from model.loads.fatigue import wohler_exponents
 from validation.tools.scorecard.score import score_study
 

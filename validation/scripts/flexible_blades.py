@@ -18,13 +18,13 @@ import numpy as np
 from scipy.signal import welch
 
 import fowtio
-from fowtio.analysis.rainflow import rainflow_del
-from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.report.chart import BLUE, DASHED, HALF, INK, SOLID, Axis, Chart, Curve, single_panel
 from fowtio.report.plot import save_figure
 from fowtio.report.quantities import squared
+from fowtio.results.rainflow import rainflow_del
+from fowtio.study.building.operating_points import assemble_study
 from fowtio.validation.results import SpectralValidation
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -13,8 +13,8 @@ import tempfile
 from pathlib import Path
 
 import fowtio
-from fowtio.analysis.assembly import assemble_model, named_case
-from fowtio.fmu.check import SEEDS, simulate_load_case
+from fowtio.analysis.load_case_points import assemble_model, named_case
+from fowtio.export.fmu.check import SEEDS, simulate_load_case
 
 SEAS = {"8": (2.0, 8.0), "12": (3.0, 9.0), "18": (5.0, 11.0)}  # wind [m/s]: Hs [m], Tp [s]
 FLOATERS = ("semi_5mw", "spar_5mw", "semi_15mw")

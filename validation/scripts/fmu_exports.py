@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import fowtio
-from fowtio.analysis.assembly import assemble_model
+from fowtio.analysis.load_case_points import assemble_model
 from fowtio.errors import FowtioError
 
 VALIDATION = Path(__file__).parents[1]

@@ -12,8 +12,8 @@ import numpy as np
 from scipy.signal import butter, sosfiltfilt
 
 import fowtio
-from fowtio.analysis.assembly import named_case
-from fowtio.fmu.simulation.simulate import reference_series
+from fowtio.analysis.load_case_points import named_case
+from fowtio.export.fmu.simulation.simulate import reference_series
 from model.mooring.system import mooring_state
 
 FOLDER = Path(__file__).parents[1] / "oc4_deepcwind"

@@ -20,10 +20,10 @@ from fowtio.analysis.turbine.aeroelastic import aeroelastic_turbine
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.turbsim import read_turbsim
 from fowtio.formats.series.read import read_timeseries
-from fowtio.study.case import load
-from fowtio.validation.openfast.input_files import MAIN, WIND, WIND_FIELD
-from fowtio.validation.openfast.runs import find_program, run_program, write_runs
-from model.aero.dynamic_inflow import DynamicInflow
+from fowtio.openfast.input_files import MAIN, WIND, WIND_FIELD
+from fowtio.openfast.runs import find_program, run_program, write_runs
+from fowtio.study.study_file import load
+from model.turbine.aero.dynamic_inflow import DynamicInflow
 from validation.tools.scorecard.simulate import reference_plan
 
 SPEED, PITCH = 0.45, 0.0236  # rad/s and rad, the means of the load case

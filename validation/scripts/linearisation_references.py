@@ -17,7 +17,8 @@ from fowtio.formats.openfast.edit import moved, set_channels, set_matrix
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.formats.series.read import read_timeseries
-from fowtio.linearisation.inputs import (
+from fowtio.openfast.input_files import MAIN, MOTIONS
+from fowtio.openfast.linearisation.inputs import (
     AERO,
     ED,
     HYDRO,
@@ -29,11 +30,15 @@ from fowtio.linearisation.inputs import (
     set_clamped,
     set_springs,
 )
-from fowtio.validation.openfast.input_files import MAIN, MOTIONS
-from fowtio.validation.openfast.runs import find_program, run_program
+from fowtio.openfast.runs import find_program, run_program
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices
-from model.linearisation.mbc import blade_matrices, coordinate_labels, multi_blade, state_pairs
+from model.turbine.linearisation.mbc import (
+    blade_matrices,
+    coordinate_labels,
+    multi_blade,
+    state_pairs,
+)
 
 VALIDATION = Path(__file__).parents[1]
 SCHEDULES = {  # wind speed [m/s], rotor speed [rpm], blade pitch [deg]

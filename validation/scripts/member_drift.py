@@ -16,8 +16,8 @@ from pathlib import Path
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.study_points import assemble_study
-from fowtio.study.case import Study
+from fowtio.study.building.operating_points import assemble_study
+from fowtio.study.study_file import Study
 
 CHANNELS = "PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt", "T[2]"
 

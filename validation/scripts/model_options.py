@@ -15,15 +15,15 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.assembly import OperatingPoints, assemble_model
-from fowtio.analysis.study_points import assemble_study
+from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.report.document import Document
 from fowtio.report.table import Table, table_of
 from fowtio.report.terminal import print_document
-from fowtio.study.case import load
+from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.references import Reference
+from fowtio.study.study_file import load
 from fowtio.validation.comparison import validate
 from fowtio.validation.results import WAVES, SpectralValidation, Validation
 from model.timeseries.errors import amplitude_error, rao_error

@@ -17,11 +17,11 @@ from tempfile import TemporaryDirectory
 
 import numpy as np
 
-from fowtio.deck.deck import Deck, read_deck
-from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.openfast.edit import set_channels, set_table, set_values
-from fowtio.validation.openfast.version5 import write_version_5
+from fowtio.openfast.version5 import write_version_5
 from model.hydro.coefficients import HydroCoefficients, excitation_at, infinite_added_mass
 
 FORCES = [f"Hydro{kind}{axis}i" for kind in "FM" for axis in "xyz"]

@@ -14,10 +14,10 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
-from fowtio.optimisation.evaluate import evaluate
-from fowtio.optimisation.run import OptimisationResult, optimise_study
-from fowtio.optimisation.sensitivity import broken
-from fowtio.optimisation.tables import why
+from fowtio.design.optimisation.evaluate import evaluate
+from fowtio.design.optimisation.run import OptimisationResult, optimise_study
+from fowtio.design.optimisation.sensitivity import broken
+from fowtio.design.optimisation.tables import why
 from fowtio.study.optimisation import load_optimisation
 
 

@@ -5,11 +5,11 @@ Largest difference up to 0.7 rad/s over the largest value there, heading 0, for 
 
 import numpy as np
 
-from fowtio.deck.deck import read_deck
-from fowtio.deck.hydro import deck_hydro
-from fowtio.floater.bem.quick import quick_coefficients
+from fowtio.design.bem.quick import quick_coefficients
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.resources import case_folder
-from fowtio.study.hull import read_hull
+from fowtio.study.hull.file import read_hull
 from model.hydro.coefficients import excitation_at, radiation_at
 
 HULLS = {

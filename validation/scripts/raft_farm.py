@@ -17,8 +17,8 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
+from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.hydro.coefficients import HydroCoefficients
 from model.system.assemble import assemble, natural_modes

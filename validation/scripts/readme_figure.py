@@ -7,11 +7,11 @@ import numpy as np
 from matplotlib.figure import Figure
 
 import fowtio
-from fowtio.analysis.study_points import assemble_study
-from fowtio.floater.scene_drawing import draw_turbine
 from fowtio.report.chart import BLUE, INK
 from fowtio.report.plot import RC
-from fowtio.results.scene import model_scene
+from fowtio.results.scene.drawing import draw_turbine
+from fowtio.results.scene.of_model import model_scene
+from fowtio.study.building.operating_points import assemble_study
 
 ROOT = Path(__file__).resolve().parents[2]
 CHANNELS = {

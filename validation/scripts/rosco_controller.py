@@ -25,9 +25,9 @@ import numpy as np
 
 from fowtio.formats.openfast.discon import read_discon
 from fowtio.formats.openfast.rotor_table import read_rotor_table
-from model.aero.performance import rotor_performance
-from model.rotor.simulation import ControlledRotor, RotorStep
-from model.rotor.time_step import PITCH, SPEED, TORQUE
+from model.turbine.aero.performance import rotor_performance
+from model.turbine.control.simulation import ControlledRotor, RotorStep
+from model.turbine.control.time_step import PITCH, SPEED, TORQUE
 
 OWN = Path(__file__).parents[2] / "validation/oc4_deepcwind/input/DISCON.IN"
 STEP, SETTLING = 0.0125, 300.0  # s

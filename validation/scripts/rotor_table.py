@@ -13,10 +13,10 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.atomic import write_file
-from fowtio.deck.aerodyn import read_aerodynamics
-from fowtio.deck.deck import read_deck
-from model.aero.blade_element import blade_performance
-from model.aero.performance import RotorPerformance
+from fowtio.formats.deck.aerodyn import read_aerodynamics
+from fowtio.formats.deck.deck import read_deck
+from model.turbine.aero.blade_element import blade_performance
+from model.turbine.aero.performance import RotorPerformance
 
 
 def write_rotor_table(path: str | Path, rotor: RotorPerformance, title: str) -> None:

@@ -21,10 +21,9 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.study_points import assemble_study
-from fowtio.floater.bem.database import read_database
-from fowtio.optimisation.design import Design
-from fowtio.optimisation.run import designs_of
+from fowtio.design.bem.database import read_database
+from fowtio.design.optimisation.design import Design
+from fowtio.design.optimisation.run import designs_of
 from fowtio.report.chart import (
     BLUE,
     DASHED,
@@ -42,6 +41,7 @@ from fowtio.report.chart import (
 )
 from fowtio.report.plot import save_figure
 from fowtio.resources import case_folder
+from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.optimisation import load_optimisation
 from model.environment.airy import wavenumber
 from model.environment.sea import SeaState, wave_spectrum

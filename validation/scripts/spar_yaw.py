@@ -12,8 +12,8 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
-from fowtio.analysis.assembly import named_case
-from fowtio.study.case import load
+from fowtio.analysis.load_case_points import named_case
+from fowtio.study.study_file import load
 from model import fourier
 from model.hydro.coefficients import excitation_at, radiation_at
 from validation.tools.scorecard.references import pooled_statistics, read_reference

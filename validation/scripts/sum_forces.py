@@ -13,8 +13,8 @@ import sys
 import numpy as np
 
 import fowtio
-from fowtio.analysis.assembly import OperatingPoints
-from fowtio.analysis.study_points import assemble_study
+from fowtio.analysis.load_case_points import OperatingPoints
+from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import input_spectra
 from model.system.response import solve

@@ -10,8 +10,8 @@ from pathlib import Path
 import pandas as pd
 
 import fowtio
-from fowtio.analysis.assembly import named_case
-from fowtio.study.case import load
+from fowtio.analysis.load_case_points import named_case
+from fowtio.study.study_file import load
 
 FOLDER = Path(__file__).parents[1] / "scorecard"
 CHANNELS = ["TwrBsMyt", "TwrBsMxt", "YawBrMyp", "RootMyb1", "RootMxb1", "NcIMUTAxs", "NcIMUTAys"]

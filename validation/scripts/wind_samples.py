@@ -15,11 +15,11 @@ import numpy as np
 import scipy
 
 import fowtio
-from fowtio.analysis.assembly import named_case
+from fowtio.analysis.load_case_points import named_case
 from fowtio.formats.openfast.turbsim import WindField, read_turbsim
-from fowtio.study.case import load
-from fowtio.validation.openfast.input_files import WIND, WIND_FIELD
-from fowtio.validation.openfast.runs import find_program, run_program, write_runs
+from fowtio.openfast.input_files import WIND, WIND_FIELD
+from fowtio.openfast.runs import find_program, run_program, write_runs
+from fowtio.study.study_file import load
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
 from validation.tools.scorecard.references import read_reference
 from validation.tools.scorecard.simulate import reference_plan

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from fowtio.deck.account.rules import (
+from fowtio.formats.deck.account.rules import (
     MODULES,
     NO_EFFECT,
     NOT_MODELLED,
     PARTS,
     STATES,
     USED,
-    InputTable,
     Rule,
+    RuleTable,
     input_table,
 )
 
@@ -33,18 +33,19 @@ def inputs_page() -> str:
         lines += [_row("inputs", "state", "condition, reason or likely effect"), "|---|---|---|"]
         for rule in table.rules:
             names = ", ".join(rule.names).replace("*", "other columns")
-            names += f" (table: {rule.table})" * bool(rule.table)
+            if rule.table:
+                names += f" (table: {rule.table})"
             lines.append(_row(names, rule.state, " ".join(_sentences(rule, table)).strip()))
     return "\n".join(lines) + "\n"
 
 
-def state_counts(table: InputTable) -> Counter[str]:
+def state_counts(table: RuleTable) -> Counter[str]:
     """Count each name once: as used if any row uses it, or else as not modelled if any says so."""
     states = ({r.state for r in rules} for name, rules in table.by_name.items() if name != "*")
     return Counter(min(own, key=(USED, NOT_MODELLED, NO_EFFECT).index) for own in states)
 
 
-def _sentences(rule: Rule, table: InputTable) -> Iterator[str]:
+def _sentences(rule: Rule, table: RuleTable) -> Iterator[str]:
     if rule.when:
         yield f"Condition: `{rule.when}`."
     if rule.part != table.part:

@@ -8,7 +8,7 @@ from importlib import import_module
 from pathlib import Path
 
 from fowtio.atomic import write_file
-from fowtio.study.form import REQUIRED, Form, FormTable, Value
+from fowtio.study.forms.form import REQUIRED, Form, FormTable, Value
 from validation.tools.deck_inputs import inputs_page
 
 PAGE = Path(__file__).resolve().parents[2] / "docs" / "reference" / "study_file.md"
@@ -18,10 +18,9 @@ BLOCK = re.compile(r"(<!-- reference: (.+?) -->\n).*?(<!-- end -->)", re.DOTALL)
 
 def form_of(name: str) -> Form:
     """Return the form of a dotted name; behind a mapping stands a key."""
-    module, _, attribute = name.partition(".study.")
-    file, attribute, *key = attribute.split(".")
-    form = getattr(import_module(f"{module}.study.{file}"), attribute)
-    return form[key[0]] if key else form
+    module, constant, key = re.split(r"\.([A-Z_]+)\.?", name)
+    form = getattr(import_module(module), constant)
+    return form[key] if key else form
 
 
 def written(page: str) -> str:

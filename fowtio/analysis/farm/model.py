@@ -17,7 +17,7 @@ from model.environment.current import Current
 from model.mooring.network import MooringSystem
 
 if TYPE_CHECKING:  # the analysis only passes the source on
-    from fowtio.study.source import FarmSource
+    from fowtio.study.building.source import FarmSource
 
 _CURRENT_HEADINGS = ("sub_surface_heading", "near_surface_heading", "depth_independent_heading")
 

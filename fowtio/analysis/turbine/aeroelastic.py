@@ -9,13 +9,13 @@ import numpy as np
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.analysis.wind import turbulent_wind, wind_grid
-from model.aero.dynamic_inflow import DynamicInflow
-from model.aeroelastic.aerodynamics import Airflow
-from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.dynamics.settings import Settings
 from model.environment.wind import MeanWind
-from model.structure.kinematics import COORDINATES, Kinematics
-from model.structure.loads import MeanState
+from model.turbine.aero.dynamic_inflow import DynamicInflow
+from model.turbine.aeroelastic.aerodynamics import Airflow
+from model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
+from model.turbine.structure.kinematics import COORDINATES, Kinematics
+from model.turbine.structure.loads import MeanState
 
 WIND_FREQUENCIES = 2 * np.pi * np.geomspace(3e-4, 2.0, 400)
 """Of the turbulence [rad/s]; slower changes belong to the hourly mean wind speed."""

@@ -16,8 +16,13 @@ from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind, wind_grid
 from fowtio.cache import content_key, kept, stored
 from fowtio.errors import ModelError, OperatingPointError
-from model.aero.dynamic_inflow import DynamicInflow
-from model.aero.performance import (
+from model.describe import brief_repr
+from model.dynamics.excitation import Excitation
+from model.dynamics.settings import Settings
+from model.environment.rotor_wind import rotor_sensitivity, rotor_spectra
+from model.environment.wind import WindState, standard_deviation
+from model.turbine.aero.dynamic_inflow import DynamicInflow
+from model.turbine.aero.performance import (
     RotorDerivatives,
     RotorPerformance,
     RotorTable,
@@ -28,15 +33,9 @@ from model.aero.performance import (
     rotor_performance,
     spinning_inertia,
 )
-from model.aero.tower import with_tower_drag
-from model.aeroelastic.turbine import AeroelasticTurbine
-from model.describe import brief_repr
-from model.dynamics.excitation import Excitation
-from model.dynamics.settings import Settings
-from model.environment.rotor_wind import rotor_sensitivity, rotor_spectra
-from model.environment.wind import WindState, standard_deviation
-from model.linearisation.rotor import performance_through
-from model.rotor.closed_loop import (
+from model.turbine.aero.tower import with_tower_drag
+from model.turbine.aeroelastic.turbine import AeroelasticTurbine
+from model.turbine.control.closed_loop import (
     RotorInWind,
     identify,
     linear_rotor,
@@ -44,11 +43,17 @@ from model.rotor.closed_loop import (
     rotor_statistics,
     sample_at_rest,
 )
-from model.rotor.controller import RotorController
-from model.rotor.response import ROTOR_SIGNALS, RotorResponse, turbine_with_signals, with_idle_dofs
-from model.rotor.schedule import RotorSchedule
-from model.rotor.simulation import ControlledRotor
-from model.rotor.tangent import MeanController
+from model.turbine.control.controller import RotorController
+from model.turbine.control.response import (
+    ROTOR_SIGNALS,
+    RotorResponse,
+    turbine_with_signals,
+    with_idle_dofs,
+)
+from model.turbine.control.schedule import RotorSchedule
+from model.turbine.control.simulation import ControlledRotor
+from model.turbine.control.tangent import MeanController
+from model.turbine.linearisation.rotor import performance_through
 
 # With half as many, σ of surge scatters by 2 %, because so few records cannot be balanced.
 FEWEST_RECORDS = 256

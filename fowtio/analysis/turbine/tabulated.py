@@ -12,17 +12,17 @@ from fowtio.analysis.load_case import SAME_SPEED, Operation
 from fowtio.analysis.model import ALL_DOFS, NAME_ELASTODYN, Model
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
-from model.aero.aerodynamics import Aerodynamics
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.force import widen
 from model.dynamics.settings import Settings
-from model.linearisation.table import interpolated_turbine
-from model.rotor.response import ROTOR_SIGNALS
-from model.structure.contributions import turbine_contribution
-from model.structure.matrices import structural_matrices
-from model.structure.tower import TOWER_MODES
-from model.structure.turbine import TurbineMatrices, TurbineStructure, condense
+from model.turbine.aero.aerodynamics import Aerodynamics
+from model.turbine.control.response import ROTOR_SIGNALS
+from model.turbine.linearisation.table import interpolated_turbine
+from model.turbine.structure.contributions import turbine_contribution
+from model.turbine.structure.matrices import structural_matrices
+from model.turbine.structure.tower import TOWER_MODES
+from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, condense
 from model.values import differences
 
 _POSITIONS = ("accelerometer", "reference_point")

@@ -10,12 +10,12 @@ import numpy as np
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
-from model.aero.performance import rotor_performance
-from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, rotor_sensitivity
 from model.environment.wind import WindState, standard_deviation
-from model.structure.matrices import gradient_forces, tower_top_motion
-from model.structure.turbine import TurbineMatrices, TurbineStructure
+from model.turbine.aero.performance import rotor_performance
+from model.turbine.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
+from model.turbine.structure.matrices import gradient_forces, tower_top_motion
+from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 
 
 def with_gradients(

@@ -125,7 +125,7 @@ class _Reader:
             hint = "Name the file as SharedMooring of a study with a table of floaters"
             raise FormatError(path, i, "one turbine", attachment, hint)
         if word not in _KIND_OF_WORD:
-            hint = "Pinned rods and bodies are not modelled" * ("pin" in word)
+            hint = "Pinned rods and bodies are not modelled" if "pin" in word else ""
             expected = "Fixed, Vessel (Coupled), Connect (Free) or a body"
             raise FormatError(path, i, expected, attachment, hint)
         return _Carrier(_KIND_OF_WORD[word])

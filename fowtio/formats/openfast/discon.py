@@ -25,7 +25,7 @@ from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, tokens
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.text import find_file_or_beside, number, read_lines
-from model.rotor.controller import (
+from model.turbine.control.controller import (
     PASS,
     Filter,
     MotionFeedback,

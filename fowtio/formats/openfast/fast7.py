@@ -20,7 +20,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.linearisation import read_linearisation, state_dof
 from fowtio.formats.text import is_number, number, numbers, read_lines
-from model.linearisation.state_space import Linearisation
+from model.turbine.linearisation.state_space import Linearisation
 
 _COUNTS = {
     "azimuths": "Number of equally-sp",

@@ -16,7 +16,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines
 from fowtio.formats.text import fixed_width_table, number, number_table, numbers, read_lines
-from model.linearisation.state_space import RATE, Linearisation
+from model.turbine.linearisation.state_space import RATE, Linearisation
 
 _COUNTS = {
     "states": "Number of continuous states:",

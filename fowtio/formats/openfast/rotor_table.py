@@ -16,7 +16,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
 from fowtio.formats.text import number_table, numbers, read_lines
-from model.aero.performance import RotorTable
+from model.turbine.aero.performance import RotorTable
 
 _TITLES = {
     "pitch": "pitch angle vector",

@@ -28,7 +28,7 @@ from fowtio.report.chart import (
     single_panel,
 )
 from fowtio.report.drawing import Drawing
-from model.metocean.joint_distribution import UNITS
+from model.environment.metocean.joint_distribution import UNITS
 
 _CELLS = 70  # along each axis of a record
 

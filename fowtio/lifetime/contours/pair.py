@@ -11,15 +11,15 @@ from fowtio.errors import ModelError
 from fowtio.formats.metocean.record import Metocean
 from fowtio.lifetime.contours.record_fit import RecordFit, fit_record, record_notes
 from fowtio.progress import log
-from model.metocean.contours import (
+from model.environment.metocean.contours import (
     exceedance_probability,
     highest_density_contour,
     iform_contour,
     reliability_index,
     sampled_contour,
 )
-from model.metocean.fit import VariableForm, site_forms
-from model.metocean.joint_distribution import HEIGHT, WIND
+from model.environment.metocean.fit import VariableForm, site_forms
+from model.environment.metocean.joint_distribution import HEIGHT, WIND
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

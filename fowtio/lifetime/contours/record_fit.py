@@ -11,7 +11,7 @@ import numpy as np
 from fowtio.errors import ModelError
 from fowtio.formats.metocean.record import Metocean, MetoceanReport
 from fowtio.study.site import Site
-from model.metocean.fit import Fit, VariableForm, fit_joint, site_forms
+from model.environment.metocean.fit import Fit, VariableForm, fit_joint, site_forms
 
 MIN_SAMPLES = 500
 

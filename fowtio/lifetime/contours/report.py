@@ -15,7 +15,7 @@ from fowtio.report.serialise import plain
 from fowtio.report.table import number
 from fowtio.study.site import SITE_FILE, write_site
 from model.conventions import HOURS_PER_YEAR
-from model.metocean.joint_distribution import UNITS, JointDistribution
+from model.environment.metocean.joint_distribution import UNITS, JointDistribution
 
 
 def contours_document(study: ContourStudy | PairStudy) -> Document:

@@ -9,9 +9,9 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.formats.metocean.columns import measurement_height
 from fowtio.formats.metocean.record import Metocean, read_metocean
 from fowtio.lifetime.contours.record_fit import RecordFit, site_of_record
-from fowtio.study.form import shipped_files
+from fowtio.study.forms.form import shipped_files
 from fowtio.study.site import SITE_FILE, Site, load_site
-from model.metocean.joint_distribution import HEIGHT, PERIOD, WIND
+from model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND
 
 PAIRS = ((WIND, HEIGHT), (HEIGHT, PERIOD), (HEIGHT, "zero_crossing_period"))
 

@@ -17,16 +17,16 @@ from fowtio.lifetime.contours.tables import isoline_table, marginal_table
 from fowtio.lifetime.contours.worst_state import find_worst_state
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.progress import entry_point, log
-from fowtio.study.case import Study, load
 from fowtio.study.site import Site
-from model.loads.resultants import BASE_MOMENT
-from model.metocean.contours import iform_surface
-from model.metocean.fit import bootstrap
-from model.metocean.joint_distribution import (
+from fowtio.study.study_file import Study, load
+from model.environment.metocean.contours import iform_surface
+from model.environment.metocean.fit import bootstrap
+from model.environment.metocean.joint_distribution import (
     JointDistribution,
     marginal_mean,
     marginal_return_value,
 )
+from model.loads.resultants import BASE_MOMENT
 
 REFERENCE_PERIOD = 1.0  # years: of the isolines beside those of the return period
 

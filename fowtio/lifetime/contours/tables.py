@@ -13,7 +13,7 @@ from fowtio.lifetime.contours.worst_state import WorstState
 from fowtio.lifetime.isolines import Isoline
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, columns, table_of
-from model.metocean.joint_distribution import UNITS, JointDistribution
+from model.environment.metocean.joint_distribution import UNITS, JointDistribution
 
 LABELS = {
     "wind_speed": "Wind speed",

@@ -8,20 +8,20 @@ import numpy as np
 
 from fowtio.alerts import Alert, require_plausible
 from fowtio.analysis.analyse import iter_results, solve_cases
-from fowtio.analysis.assembly import OperatingPoints, assemble_model
-from fowtio.analysis.build import build
 from fowtio.analysis.load_case import LoadCase
-from fowtio.checks import all_alerts
+from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.errors import ModelError
 from fowtio.lifetime.isolines import hub_wind_range, site_reliability_index
 from fowtio.lifetime.load_cases import site_settings
-from fowtio.study.case import Study
+from fowtio.results.checks import all_alerts
+from fowtio.study.building.model import build
 from fowtio.study.site import Site
+from fowtio.study.study_file import Study
 from model.dynamics.settings import Settings
+from model.environment.metocean.contours import isoline
 from model.environment.sea import SeaState
 from model.loads.resultants import BASE_MOMENT
 from model.loads.statistics import Statistics, stack
-from model.metocean.contours import isoline
 
 SHORTEST_PERIOD = 3.0  # s: shorter waves carry no load at the heights that go with them
 

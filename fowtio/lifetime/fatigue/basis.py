@@ -71,7 +71,9 @@ def no_verdict(code: str, reason: str, remedy: str, cases: Iterable[LoadCase] = 
 
 def listed_cases(cases: Sequence[LoadCase]) -> str:
     """Return the number of load cases with the first three names."""
-    names = ", ".join(case.name for case in cases[:3]) + ", ..." * (len(cases) > 3)
+    names = ", ".join(case.name for case in cases[:3])
+    if len(cases) > 3:
+        names += ", ..."
     return f"{counted(len(cases), 'load case')} ({names})"
 
 

@@ -15,7 +15,7 @@ from fowtio.report.quantities import LOAD_UNITS
 from model.loads.extremes import contributions, long_term_extreme, upcrossing_rate
 from model.loads.fatigue import wohler_exponents
 from model.loads.statistics import ESTIMATES
-from model.structure.kinematics import ROOT_CHANNELS
+from model.turbine.structure.kinematics import ROOT_CHANNELS
 
 EXTRAPOLATION_FACTOR = 1.25  # IEC 61400-1, 7.6.2
 

@@ -54,7 +54,7 @@ def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
 def _first_of_similar(alerts: Iterable[Alert]) -> Iterator[Alert]:
     """Yield one of the alerts that differ in names and numbers only, with their count."""
     for first, *more in similar(alerts):
-        text = f" ({len(more)} more like this one)" * bool(more)
+        text = f" ({len(more)} more like this one)" if more else ""
         yield replace(first, message=first.message + text)
 
 

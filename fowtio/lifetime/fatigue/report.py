@@ -8,7 +8,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import ATTENTION, Verdict, has_errors, notes_of
-from fowtio.analysis.assembly import OperatingPoints
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.lifetime.fatigue import tables
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads

@@ -10,11 +10,9 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.alerts import Alert, by_severity
-from fowtio.analysis.assembly import OperatingPoints
-from fowtio.analysis.build import build
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
-from fowtio.checks import site_alerts
 from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.fatigue.basis import basis_alerts, extremes_doubt
 from fowtio.lifetime.fatigue.design_loads import design_loads
@@ -40,15 +38,17 @@ from fowtio.lifetime.moorings.strength import LineStrength, line_strengths
 from fowtio.lifetime.streaming import Work
 from fowtio.progress import entry_point, log
 from fowtio.report.html import alerts_html
-from fowtio.study.case import Study
+from fowtio.results.checks import site_alerts
+from fowtio.study.building.model import build
 from fowtio.study.load_case_table import LoadCases
 from fowtio.study.site import Site
+from fowtio.study.study_file import Study
 from model.dynamics.settings import Settings
 from model.loads.fatigue import RAINFLOW, TubeSection, moments_around, stress_rows
 from model.loads.lifetime import Damage, lifetime_damage
 from model.loads.resultants import BASE_MOMENT, directional_factors
 from model.loads.sn_curves import SNCurve, sn_curve, thickness_factor, weld_concentration
-from model.structure.tower import Tower
+from model.turbine.structure.tower import Tower
 
 STEEL_MODULUS = 210e9  # Pa
 TOWER_DENSITY = 8500.0  # kg/m³, with paint and bolts, as in the towers of NREL and DTU

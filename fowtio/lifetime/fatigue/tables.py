@@ -72,7 +72,7 @@ def line_table(lines: Sequence[LineFatigue], coverage: float) -> Table:
     """Return the damage of every mooring line at its worst point."""
     cells: dict[str, Callable[[LineFatigue], object]] = {
         "Line": lambda f: f.line.name,
-        "Component": lambda f: f.line.label + ", assumed" * f.line.fatigue_assumed,
+        "Component": lambda f: f.line.label + (", assumed" if f.line.fatigue_assumed else ""),
         "From end A [m:.0f]": lambda f: float(f.distance[f.worst]),
         "Damage [:.3e]": lambda f: float(f.damage.total[f.worst]),
         "Life [years:.1f]": lambda f: min(float(f.damage.life[f.worst]), 1e6),

@@ -99,7 +99,7 @@ class LifeCheck:
     @property
     def verdict(self) -> Verdict:
         """The verdict for a report."""
-        assumed = ", strength assumed" * bool(self.assumption)
+        assumed = ", strength assumed" if self.assumption else ""
         title = f"{self.part}: {VERDICTS[self.result]}{assumed}"
         return Verdict(result=self.result, title=title, reason=self.reason)
 

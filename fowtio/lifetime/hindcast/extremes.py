@@ -12,6 +12,8 @@ from fowtio.lifetime.contours.record_fit import MIN_SAMPLES
 from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.study.site import Site
+from model.environment.metocean.contours import highest_sea
+from model.environment.metocean.fit import fit_joint, site_forms
 from model.environment.sea import shortest_period
 from model.loads.extremes import (
     exceedance,
@@ -22,8 +24,6 @@ from model.loads.extremes import (
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.loads.short_term import equivalent_std
 from model.loads.statistics import Statistics
-from model.metocean.contours import highest_sea
-from model.metocean.fit import fit_joint, site_forms
 
 MAX_FITTED = 20_000  # rows; hours are correlated over a day, so every tenth holds the information
 _SEVERE = 2000  # rows that give a lower bound of a long-term extreme

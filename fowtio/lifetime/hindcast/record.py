@@ -22,12 +22,12 @@ from fowtio.lifetime.hindcast.plausibility import doubtful_values, storms_in_gap
 from fowtio.lifetime.interpolation.population import Population, population
 from fowtio.study.load_case_table import MIN_COVERAGE, Conditions
 from fowtio.study.site import Site
-from model.aero.aerodynamics import Parked
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.environment.current import Current
+from model.environment.metocean.contours import wind_factor
 from model.environment.sea import PERIOD_RATIOS, SeaState, peak_period_of
-from model.metocean.contours import wind_factor
+from model.turbine.aero.aerodynamics import Parked
 
 CALM = 1.0  # m/s; slower wind has 1 % of the dynamic pressure at rated wind speed, and is left out
 MAX_INCOMPLETE = 0.05  # of the time; more can bias the statistics, since buoys fail in storms
@@ -176,7 +176,9 @@ def read_hindcast(
         "current": current,
         "current_heading": _signed(current_heading),
     }
-    checked = [*arrays.values(), *[turbulence] * isinstance(turbulence, np.ndarray)]
+    checked = list(arrays.values())
+    if isinstance(turbulence, np.ndarray):
+        checked.append(turbulence)
     complete = np.isfinite(np.column_stack(checked)).all(axis=1)
     if complete.sum() < 2:
         found = f"{complete.sum()} ({describe_report(record.report)})"
@@ -326,7 +328,9 @@ def _headings(
         alerts.append(_alert(text, "Lines and sections in other directions are loaded less."))
         known = [np.zeros(len(height))]
     else:
-        aligned = " Wind and waves without a direction are aligned." * (len(known) < len(given))
+        aligned = ""
+        if len(known) < len(given):
+            aligned = " Wind and waves without a direction are aligned."
         bearing = f"The +x axis of the floater has the bearing {conditions.x_bearing:g}°"
         alerts.append(_alert(f"{bearing} (--x-bearing).{aligned}"))
     wind, *waves = (known[0] if heading is None else heading for heading in given)

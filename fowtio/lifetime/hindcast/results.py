@@ -10,7 +10,6 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert, require_plausible
-from fowtio.checks import table_alerts
 from fowtio.errors import ModelError
 from fowtio.lifetime.hindcast.extremes import (
     LongTermExtreme,
@@ -24,6 +23,7 @@ from fowtio.lifetime.interpolation.results import Interpolation, Sampler
 from fowtio.lifetime.interpolation.sampling import Measure, Measures, SolvedRows
 from fowtio.lifetime.load_table import LoadTable, load_table
 from fowtio.progress import log, prefixed
+from fowtio.results.checks import table_alerts
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.loads.resultants import HEEL, NACELLE_ACCELERATION

@@ -11,7 +11,6 @@ import numpy as np
 from fowtio.alerts import INFO, WARNING, Alert, require_plausible
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.checks import table_alerts
 from fowtio.lifetime.interpolation.population import Population, table_population
 from fowtio.lifetime.interpolation.sampling import FIRST_ROWS, Measure, Measures, SolvedRows
 from fowtio.lifetime.load_cases import EXTRAPOLATED
@@ -20,6 +19,7 @@ from fowtio.lifetime.streaming import Row, Work, solve_rows
 from fowtio.progress import prefixed
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.report.table import Table, table_of
+from fowtio.results.checks import table_alerts
 from model.dynamics.settings import Settings
 
 MAX_SOLVED_POINTS, MAX_SOLVED_ROWS = 500, 5000  # a table with more of either is interpolated

@@ -22,7 +22,7 @@ from fowtio.lifetime.interpolation.surrogate import interpolated
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.streaming import Row
 from fowtio.progress import log, prefixed
-from model.metocean.selection import (
+from model.environment.metocean.selection import (
     calibrated_weights,
     estimated_sum,
     minimax_sizes,

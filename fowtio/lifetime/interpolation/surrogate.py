@@ -20,6 +20,7 @@ import numpy as np
 from fowtio.lifetime.gains import EDGES, HEADINGS, ORDERS
 from fowtio.lifetime.interpolation.population import Population
 from fowtio.lifetime.streaming import Row
+from model.environment.metocean.kriging import fit_kriging
 from model.environment.sea import jonswap_spectra
 from model.loads.resultants import (
     COMPONENTS,
@@ -29,7 +30,6 @@ from model.loads.resultants import (
     projection_names,
 )
 from model.loads.statistics import stack
-from model.metocean.kriging import fit_kriging
 
 RANK = 8  # principal components of the squared RAOs of a channel
 _CHUNK = 8192  # rows at a time
@@ -101,7 +101,7 @@ class WindResponse:
         offset = (x + 1j * y) * np.exp(-1j * turn) / max(np.hypot(x, y).mean(), 1e-9)
         points, known = rows.operation[solved], np.column_stack([x, y, np.ones(len(x))])
         self.offset = fit_kriging(points, np.c_[offset.real, offset.imag], rows.wind_axes)
-        lines = [n.partition("[")[2] * n.startswith(("T[", "T_a[")) for n in names]
+        lines = [n.partition("[")[2] if n.startswith(("T[", "T_a[")) else "" for n in names]
         self.parts, offsets = [], self._offset(solved)
         for line in dict.fromkeys(lines):
             columns, direction = np.flatnonzero(np.array(lines) == line), None

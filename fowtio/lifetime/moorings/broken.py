@@ -18,18 +18,18 @@ from fowtio.analysis.analyse import analyse
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.checks import all_alerts
 from fowtio.errors import FowtioError
 from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.lifetime.moorings.line_loads import MooringExtremes, MooringLoads, mooring_loads
 from fowtio.progress import prefixed
+from fowtio.results.checks import all_alerts
 from model.conventions import attitude
-from model.design.damage import line_failures, rest_position, seen_from, steady_load
 from model.dynamics.settings import Settings
 from model.environment.current import Current
 from model.hydro.coefficients import headings_cover
 from model.mooring.network import subsystem
 from model.mooring.system import mooring_state
+from model.sizing.damage import line_failures, rest_position, seen_from, steady_load
 
 # The mean yaw in the moved axes turns the thrust. Soft moorings amplify this: 1° moves OC4 by 7 %.
 YAW_TOLERANCE, MAX_YAW = np.radians([0.1, 2.0])  # sought, and accepted after MAX_TURNS
@@ -88,7 +88,7 @@ def broken_lines(
     failures = line_failures(model.mooring)
     for count, (broken, remaining) in enumerate(failures, start=1):
         numbers = ", ".join(str(model.mooring.line_names[k]) for k in broken)
-        name = f"line{'s' * (len(broken) > 1)} {numbers}"
+        name = f"lines {numbers}" if len(broken) > 1 else f"line {numbers}"
         if not len(remaining):
             text = f"Without {name}, the platform drifts free: no other line reaches an anchor."
             alert = Alert(severity=ERROR, code="broken_line", message=text, remedy="Add lines.")
@@ -101,7 +101,9 @@ def broken_lines(
             try:
                 with prefixed(f"without {name} (failure {count} of {len(failures)})"):
                     result, offset = analyse_adrift(damaged, case, settings, intact)
-                alerts += [*_alerts(result), *[_HELD] * (result.model.dofs != model.dofs)]
+                alerts += _alerts(result)
+                if result.model.dofs != model.dofs:
+                    alerts.append(_HELD)
                 found = mooring_loads(result, own_ropes.tolist()).extremes
             except (FowtioError, ValueError) as error:
                 alerts.append(_no_result(case, error))

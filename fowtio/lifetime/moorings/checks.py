@@ -16,9 +16,9 @@ from fowtio.lifetime.moorings.line_loads import MooringExtremes
 from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.lifetime.moorings.strength import LineStrength
 from model.describe import brief_repr
-from model.design.anchors import UPLIFT_TOLERANCE
-from model.design.damage import power_cables
 from model.mooring.system import MooringSystem
+from model.sizing.anchors import UPLIFT_TOLERANCE
+from model.sizing.damage import power_cables
 
 INTACT = "intact"
 TRANSIENT = (
@@ -267,12 +267,13 @@ def _strength_verdict(title: str, loads: Sequence[LineLoad], doubt: str, note: s
     if assumed := [load for load in loads if load.line.strength_assumed]:
         line = max(assumed, key=lambda load: load.utilisation).line
         names = dict.fromkeys(load.line.name for load in worst_by_line(assumed))
+        noun = "lines" if len(names) > 1 else "line"
         assumption = (
-            f"The MBL is assumed for line{'s' * (len(names) > 1)} {', '.join(names)}, such as "
+            f"The MBL is assumed for {noun} {', '.join(names)}, such as "
             f"{line.breaking_load / 1e3:.0f} kN for a new {line.label}; specify the actual values "
             "with --strength."
         )
-    suffix = ", strength assumed" * bool(assumed)
+    suffix = ", strength assumed" if assumed else ""
     return _verdict(title, worst.utilisation > 1, doubt, (text, note, assumption), suffix)
 
 

@@ -10,7 +10,6 @@ import numpy as np
 from fowtio.analysis.results import LoadCaseResult
 from model.conventions import attitude
 from model.describe import brief_repr
-from model.design.damage import steady_load
 from model.dynamics.force import ConstantMatrices
 from model.loads.extremes import peak_factor
 from model.loads.fatigue import stress_moments
@@ -20,7 +19,8 @@ from model.loads.sections import anchor_tensions
 from model.loads.statistics import Statistics, statistics
 from model.mooring.dynamic import nonlinear_variance_factor
 from model.mooring.system import MooringState, line_profiles, mooring_state
-from model.rotor.response import ROTOR_SIGNALS
+from model.sizing.damage import steady_load
+from model.turbine.control.response import ROTOR_SIGNALS
 
 _CIRCLE = np.exp(1j * np.linspace(0, 2 * np.pi, 73))
 

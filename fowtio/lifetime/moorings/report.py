@@ -23,7 +23,7 @@ from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, circle, paths, scaled_panel
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, columns, table_of
-from model.design.components import COMPONENTS
+from model.sizing.components import COMPONENTS
 
 _FACTORS = {
     "uls_factors": "On mean and dynamic tension, intact (ULS)",

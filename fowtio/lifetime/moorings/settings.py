@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.study.form import Form, FormTable, entries, entry, read_table
-from fowtio.study.kinds import TEXT, WORDS, choice, number
+from fowtio.study.forms.form import Form, FormTable, entries, entry, read_table
+from fowtio.study.forms.kinds import TEXT, WORDS, choice, number
 from fowtio.study.load_case_table import table_rows
-from model.design.components import COMPONENTS
+from model.sizing.components import COMPONENTS
 
 MAX_LINE_DIAMETER = 1.0  # m; a larger value is in mm or cm and would give a false pass
 MAX_BREAKING_LOAD = 2e5  # kN; a larger value is in N

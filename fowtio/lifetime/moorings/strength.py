@@ -8,10 +8,10 @@ import numpy as np
 
 from fowtio.errors import ModelError
 from fowtio.lifetime.moorings.settings import LineSpecification, MooringSettings
-from model.design.components import COMPONENTS, ROPES, fatigue_curve, likely_component
-from model.design.damage import power_cables
 from model.loads.sn_curves import MEGAPASCAL, SNCurve, tension_curve
 from model.mooring.system import MooringSystem
+from model.sizing.components import COMPONENTS, ROPES, fatigue_curve, likely_component
+from model.sizing.damage import power_cables
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -11,17 +11,17 @@ import numpy as np
 
 from fowtio.alerts import ERROR, concerning
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import OperatingPoints
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult, Results
-from fowtio.checks import all_alerts
 from fowtio.errors import CaseError, CheckError, ModelError
 from fowtio.report.quantities import dof_label
+from fowtio.results.checks import all_alerts
 from fowtio.results.explorer.variations import Variations, slider_labels
 from fowtio.results.inputs import origin
-from fowtio.results.scene import model_scene
+from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import conditions_label
 from model.conventions import PLATFORM_DOFS
 from model.loads.channels import MOTION_CHANNELS, spectra_by_cause

@@ -13,15 +13,15 @@ import jinja2
 
 from fowtio import __version__
 from fowtio.alerts import require_plausible
-from fowtio.analysis.assembly import OperatingPoints, as_assembly
+from fowtio.analysis.load_case_points import OperatingPoints, as_assembly
 from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
-from fowtio.checks import assembly_alerts
 from fowtio.errors import ModelError
 from fowtio.progress import entry_point
 from fowtio.report.quantities import display_unit, panel_label
 from fowtio.report.serialise import plain
 from fowtio.resources import template_folder
+from fowtio.results.checks import assembly_alerts
 from fowtio.results.explorer.data import design_data
 from fowtio.results.explorer.variations import slider_stops
 from model.values import fingerprint

@@ -9,8 +9,12 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from fowtio.analysis.assembly import OperatingPoints, as_assembly, assemble_model, steady_case
-from fowtio.analysis.build import build
+from fowtio.analysis.load_case_points import (
+    OperatingPoints,
+    as_assembly,
+    assemble_model,
+    steady_case,
+)
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
 from fowtio.report import chart
@@ -19,10 +23,11 @@ from fowtio.report.document import Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import dof_label
 from fowtio.report.table import Table, columns
-from fowtio.study.case import Study, load
+from fowtio.study.building.model import build
+from fowtio.study.study_file import Study, load
 from model.describe import brief_repr, quantity
 from model.dynamics.settings import Settings
-from model.linearisation.modes import STANDSTILL, NamedModes, named_modes, track
+from model.turbine.linearisation.modes import STANDSTILL, NamedModes, named_modes, track
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
@@ -88,7 +93,9 @@ class Campbell:
                     (dof_label(name), *(None if np.isnan(v) else float(v) for v in values[k]))
                     for name, k in shown.items()
                 ),
-                note="A dash marks a mode that does not oscillate or was not found." * has_gaps,
+                note="A dash marks a mode that does not oscillate or was not found."
+                if has_gaps
+                else "",
             )
             for title, unit, values in (
                 ("Natural frequency", "Hz", self.frequency_hz),

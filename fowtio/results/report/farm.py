@@ -10,7 +10,6 @@ from typing import Any
 import numpy as np
 
 from fowtio.alerts import counted, has_errors, notes_of, plausibility
-from fowtio.analysis.build_farm import build_farm
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint
 from fowtio.atomic import slug
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
@@ -20,10 +19,11 @@ from fowtio.results import tables
 from fowtio.results.farm import FarmResults, assemble_farm
 from fowtio.results.inputs import input_files
 from fowtio.results.labelled import channel_statistics
-from fowtio.results.report.assembly import mode_data
+from fowtio.results.report.check_and_modes import mode_data
 from fowtio.results.report.farm_figures import farm_drawings
 from fowtio.results.report.run import load_case_data
-from fowtio.study.case import Study
+from fowtio.study.building.farm import build_farm
+from fowtio.study.study_file import Study
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.modes import Modes
 from model.mooring.system import MooringState

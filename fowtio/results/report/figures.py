@@ -6,11 +6,9 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from fowtio.analysis.assembly import OperatingPoints
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import slug
-from fowtio.floater.coefficient_drawing import coefficient_drawing
-from fowtio.floater.scene_drawing import draw_scene
 from fowtio.report.chart import Axis, Chart, Curve, line_style, single_panel
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import (
@@ -25,7 +23,9 @@ from fowtio.report.quantities import (
 )
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
 from fowtio.results.labelled import wave_transfers, wind_transfers
-from fowtio.results.scene import model_scene
+from fowtio.results.report.coefficients import coefficient_drawing
+from fowtio.results.scene.drawing import draw_scene
+from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import conditions_label, has_rotation, has_wind
 from model.loads.channels import ChannelResponse
 

@@ -11,7 +11,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.alerts import counted, has_errors, notes_of, plausibility
-from fowtio.analysis.assembly import OperatingPoints
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
@@ -26,7 +26,7 @@ from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
 from fowtio.results.inputs import input_files, origin, repeat_command
 from fowtio.results.labelled import channel_statistics
-from fowtio.results.report.assembly import mode_data, study_path
+from fowtio.results.report.check_and_modes import mode_data, study_path
 from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults, collect_results
 from fowtio.results.tables import cable_data, cable_table
@@ -35,7 +35,7 @@ from model.hydro.coefficients import HydroCoefficients
 from model.hydro.qtf import QTF
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, OFFSET
-from model.rotor.response import ROTOR_SIGNALS
+from model.turbine.control.response import ROTOR_SIGNALS
 
 _CONVENTIONS = (
     "Origin on the tower axis at still water; x downwind, z up. Small rotations about the "
@@ -149,7 +149,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
 def _source(study: str, deck: str) -> str:
     if study == deck != "none":
         return f"OpenFAST deck {deck}"
-    return f"Study {study}" + f", OpenFAST deck {deck}" * (deck != "none")
+    return f"Study {study}" if deck == "none" else f"Study {study}, OpenFAST deck {deck}"
 
 
 def _second_order_file(results: StudyResults) -> dict[str, Callable[[Path], None]]:
@@ -164,7 +164,7 @@ def _lead(results: StudyResults) -> str:
     """Return in two sentences what was analysed."""
     model = results.model
     count = len(model.mooring.line_names) if model.mooring else 0
-    lines = f", with {counted(count, 'mooring line')}" * bool(count)
+    lines = f", with {counted(count, 'mooring line')}" if count else ""
     names = [item.case.name for item in results.loads]
     cases = f"the load case {names[0]!r}" if len(names) == 1 else f"{len(names)} load cases"
     return (

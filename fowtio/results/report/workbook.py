@@ -8,7 +8,7 @@ import numpy as np
 
 from fowtio import __version__
 from fowtio.alerts import Alert
-from fowtio.analysis.assembly import OperatingPoints
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import display_unit, squared
 from fowtio.report.table import Table, columns, joined

@@ -13,8 +13,8 @@ from fowtio.errors import ModelError, require_type
 from fowtio.progress import entry_point
 from fowtio.report.quantities import unique_labels
 from fowtio.results.study_results import StudyResults
-from fowtio.study.case import load
 from fowtio.study.references import Reference
+from fowtio.study.study_file import load
 from fowtio.validation.compare.report import all_tables
 from fowtio.validation.compare.results import CaseComparison, Comparison
 from fowtio.validation.compare.sources import ComparedSource, Side, read_source

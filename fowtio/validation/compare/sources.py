@@ -10,9 +10,8 @@ from typing import TYPE_CHECKING, TypedDict
 
 import numpy as np
 
-from fowtio.analysis.rainflow import rainflow_del
 from fowtio.errors import FormatError, ModelError
-from fowtio.files.registry import recognise
+from fowtio.formats.registry import recognise
 from fowtio.formats.results import RESULTS
 from fowtio.formats.series.channels import NOTE, WAVE, WIND, ChannelFinding
 from fowtio.formats.series.read import SERIES_FORMATS
@@ -20,6 +19,7 @@ from fowtio.formats.series.record import MIN_SAMPLES, Record, RecordSetup, read_
 from fowtio.formats.series.spectra import FrequencyTable, is_frequency_table, read_frequency_table
 from fowtio.progress import log, prefixed
 from fowtio.results.charts import Curves
+from fowtio.results.rainflow import rainflow_del
 from fowtio.results.study_results import StudyResults, run_study
 from fowtio.study.references import Reference
 from model.describe import brief_repr

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.rainflow import rainflow_del
+from fowtio.results.rainflow import rainflow_del
 from model.loads.fatigue import wohler_exponents
 
 

@@ -9,8 +9,8 @@ from typing import NamedTuple
 import numpy as np
 from scipy.integrate import cumulative_trapezoid
 
-from fowtio.analysis.assembly import assemble_model
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
@@ -35,8 +35,8 @@ from fowtio.formats.series.record import (
 from fowtio.study.references import Reference
 from model.environment.sea import SeaState
 from model.loads.channels import ROTOR_CHANNELS
-from model.structure.kinematics import ROOT_CHANNELS
 from model.timeseries.measurement import Propagation, median_frequency
+from model.turbine.structure.kinematics import ROOT_CHANNELS
 
 ROTOR = {"RotSpeed": "rad/s", "BldPitch1": "rad", "RtAeroMxh": "N m", "GenTq": "N m"}
 _INPUTS = {WAVE: "m", WIND: "m/s", WIND_Y: "m/s", THRUST: "N"}

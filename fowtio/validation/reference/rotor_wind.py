@@ -10,18 +10,18 @@ import numpy as np
 from scipy.integrate import cumulative_trapezoid
 from scipy.interpolate import CubicSpline
 
-from fowtio.analysis.assembly import OperatingPoint
+from fowtio.analysis.load_case_points import OperatingPoint
 from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
 from model import fourier
-from model.aero.performance import wind_from_load
 from model.dynamics.dofs import reindex
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
 from model.loads.channels import MOTION_CHANNELS, motion_from_channels
-from model.rotor.response import ROTOR_SIGNALS
+from model.turbine.aero.performance import wind_from_load
+from model.turbine.control.response import ROTOR_SIGNALS
 
 FIELD, AERODYNAMIC, THRUST, GENERATOR, HUB = (
     "the wind field",

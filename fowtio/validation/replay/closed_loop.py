@@ -20,12 +20,12 @@ from fowtio.validation.replay.transfer import TransferModel, interpolated, with_
 from model import fourier
 from model.dynamics.excitation import Excitation
 from model.loads.channels import ROTOR_CHANNELS
-from model.rotor.closed_loop import RotorInWind
-from model.rotor.records import RandomRecords
-from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.system.assemble import Modes
 from model.system.closed_loop import PASS_TOLERANCE, ClosedLoopSolution, solve_closed_loop
 from model.system.response import Response
+from model.turbine.control.closed_loop import RotorInWind
+from model.turbine.control.records import RandomRecords
+from model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
 
 TRANSIENT = 200.0  # s, at least a period of surge, of the initial transient of the model
 _BRIDGE = 60.0  # s from the end of a record to its beginning, at least a period of surge

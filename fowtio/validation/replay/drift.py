@@ -12,7 +12,7 @@ import numpy as np
 
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import TransferModel, interpolated
-from model.drag.drift_damping import damped
+from model.hydro.drag.drift_damping import damped
 from model.hydro.slow_drift import DriftingSea, force_in_record, with_drift_of
 from model.timeseries.reconstruct import driven_by
 

@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import OperatingPoint, OperatingPoints
+from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.validation.reference.records import time_scale
 from model.dynamics.dofs import unit_platform_forces

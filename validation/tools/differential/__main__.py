@@ -10,10 +10,10 @@ import typer
 from fowtio.atomic import output_folder, write_file
 from fowtio.cli.options import presented
 from fowtio.errors import FowtioError, ModelError
+from fowtio.openfast.runs import find_program
 from fowtio.report.document import Document
 from fowtio.report.folder import write_document
 from fowtio.report.terminal import progress_line
-from fowtio.validation.openfast.runs import find_program
 from validation.tools.differential import report
 from validation.tools.differential.compare import compare as compare_variants
 from validation.tools.differential.draw import combinations_text

@@ -10,12 +10,12 @@ import pandas as pd
 
 from fowtio.atomic import atomic_file, write_file
 from fowtio.errors import ModelError
-from fowtio.fmu.simulation.discon import given_or_rosco
+from fowtio.export.fmu.simulation.discon import given_or_rosco
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.series.record import RecordSetup, read_record
+from fowtio.openfast.controller import ControllerChoice
+from fowtio.openfast.runs import run_program
 from fowtio.progress import log
-from fowtio.validation.openfast.controller import ControllerChoice
-from fowtio.validation.openfast.runs import run_program
 from validation.tools.differential.variants import Variant, fingerprint, write_deck
 
 REFERENCES = "references.csv"

@@ -14,9 +14,9 @@ from typing import Any, NamedTuple
 from fowtio.atomic import copy_path, inside, safe_name, work_folder, write_file
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.edit import set_channels
+from fowtio.openfast.deck_values import text_values
+from fowtio.openfast.input_files import MAIN
 from fowtio.resources import case_folder
-from fowtio.validation.openfast.deck_values import text_values
-from fowtio.validation.openfast.input_files import MAIN
 from validation.tools.differential.edits import Value, edited
 from validation.tools.scorecard.references import CHANNELS
 

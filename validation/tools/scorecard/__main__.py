@@ -9,11 +9,11 @@ import typer
 
 from fowtio.atomic import atomic_folder, output_folder, write_file
 from fowtio.errors import CheckError, FowtioError, ModelError
+from fowtio.openfast.runs import find_program
 from fowtio.progress import log
 from fowtio.report.document import Bullets, Document
 from fowtio.report.folder import write_document
 from fowtio.report.terminal import print_document, progress_line
-from fowtio.validation.openfast.runs import find_program
 from validation.tools.scorecard.draw import FLOATERS, study_text
 from validation.tools.scorecard.report import BASELINE, FOLDER, publish, scorecard_document
 from validation.tools.scorecard.score import (

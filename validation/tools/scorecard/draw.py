@@ -14,8 +14,8 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.study.case import STUDY_FILE
-from fowtio.study.writing import form_text
+from fowtio.study.forms.writing import form_text
+from fowtio.study.study_file import STUDY_FILE
 
 SEED = 28
 SEVERE_HS = {

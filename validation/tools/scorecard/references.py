@@ -11,15 +11,15 @@ import pandas as pd
 import xarray as xr
 
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.rainflow import rainflow_del
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import ModelError
 from fowtio.formats.series.channels import file_channels, find_channel
 from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.timeseries import TimeSeries
-from fowtio.study.case import Study
+from fowtio.openfast.deck_values import deck_values
+from fowtio.results.rainflow import rainflow_del
 from fowtio.study.load_cases import load_case_row
-from fowtio.validation.openfast.deck_values import deck_values
+from fowtio.study.study_file import Study
 from model.loads.fatigue import wohler_exponents
 from model.timeseries import sampling
 from validation.tools.scorecard.seeds import (

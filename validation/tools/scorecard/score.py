@@ -16,7 +16,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import atomic_file
 from fowtio.errors import CheckError, ModelError
 from fowtio.results.study_results import run_study
-from fowtio.study.case import Study, load
+from fowtio.study.study_file import Study, load
 from validation.tools.scorecard.references import pooled_statistics, read_reference
 
 TOLERANCES = {"mean": 3.0, "std": 5.0, "del": 5.0}  # per cent

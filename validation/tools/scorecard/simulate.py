@@ -10,9 +10,9 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import atomic_file, work_folder
 from fowtio.errors import ModelError
 from fowtio.formats.series.read import read_timeseries
+from fowtio.openfast.runs import Plan, record, run_all, write_runs
 from fowtio.progress import log
-from fowtio.study.case import Study
-from fowtio.validation.openfast.runs import Plan, record, run_all, write_runs
+from fowtio.study.study_file import Study
 from validation.tools.scorecard.references import (
     fingerprint,
     join_seeds,

@@ -1,0 +1,126 @@
+"""The equations of motion of a model in one wind and current, from its parts."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.analysis.load_case import Operation
+from fowtio.analysis.model import ALL_DOFS, Model
+from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.selection import turbine_model
+from fowtio.analysis.turbine_point import TurbinePoint
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.force import ConstantMatrices, widen
+from model.environment.current import Current, current_velocity
+from model.hydro.drag.elements import steady_drag
+from model.system.assemble import System, assemble
+from model.turbine.control.response import ROTOR_SIGNALS, with_idle_dofs
+from model.turbine.structure.contributions import (
+    constrained_dofs,
+    constraint_contribution,
+    hydrostatic_contribution,
+    platform_contribution,
+    turbine_contribution,
+)
+from model.turbine.structure.dampers import damper_contributions
+from model.turbine.structure.frame import with_platform
+from model.turbine.structure.turbine import TurbineMatrices
+
+
+def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint) -> System:
+    """Assemble the equations of motion with a mounted turbine."""
+    structure = point.linear_turbine.structure
+    turbine = point.matrices
+    angles = point.linear_turbine.heel
+    if model.closed_loop:  # the same channels in all load cases
+        idle = [name for name in ROTOR_SIGNALS if name not in turbine.dofs]
+        turbine = with_idle_dofs(turbine, idle, np.zeros(len(idle)))
+
+    # Constant matrices and forces
+    moving = tuple(damper_contributions(model.dampers, structure, turbine.frame.heading))
+    dampers = [damper.matrices for damper in moving]
+    parts = [
+        turbine_contribution(turbine),
+        platform_contribution(
+            model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast", angles
+        ),
+        hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and volume"),
+        *([model.additional] if model.additional else []),
+        *dampers,
+    ]
+
+    # A current loads the members, and the lines if they feel the motion of the water.
+    profile = operation.current or model.current
+    current = None
+    mooring = model.mooring
+    if profile is not None:
+        profile = replace(profile, depth=model.depth)
+        current = current_velocity(profile, model.drag.position[:, 2])
+        if mooring and mooring.dynamics and mooring.dynamics.in_waves:
+            mooring = replace(mooring, current=profile)
+        force = steady_drag(model.drag, current)
+        parts.append(
+            ConstantMatrices(
+                "steady current", PLATFORM_DOFS, force=force, source="drag members in still water"
+            )
+        )
+
+    # ElastoDyn locks a motion at its reference point, where the model's origin may still move.
+    dofs = _free_dofs(model, operation, turbine, dampers)
+    structural = [dof for dof in dofs if dof not in ROTOR_SIGNALS]
+    if constrained := constrained_dofs(structural, model.reference_point, model.locked_offset):
+        mass = np.sum([widen(part, PLATFORM_DOFS).mass for part in parts], axis=0)
+        parts.append(
+            constraint_contribution(constrained, model.reference_point, model.locked_offset, mass)
+        )
+        dofs = [dof for dof in with_platform(dofs) if dof in (*dofs, *constrained)]
+
+    system = assemble(
+        dofs,
+        turbine,
+        parts,
+        model.hydro.refined,
+        model.drag,
+        mooring,
+        model.quadratic_damping,
+        current,
+        point.controlled.response if point.controlled else None,
+        quadratic_motion=model.quadratic_motion,
+        low_frequency=model.options.low_frequency_excitation,
+        user_forces=model.forces,
+    )
+    values = {dof: model.locked_offset[PLATFORM_DOFS.index(dof)] for dof in constrained}
+    system = replace(
+        system,
+        surface_drag=model.surface_drag,
+        constrained=values,
+        dampers=moving,
+        linear_turbine=point.linear_turbine,
+    )
+    return system if profile is None else _with_surface_current(system, profile, model.doppler)
+
+
+def _free_dofs(
+    model: Model, operation: Operation, turbine: TurbineMatrices, dampers: list[ConstantMatrices]
+) -> list[str]:
+    excluded = set(ROTOR_SIGNALS)
+    if isinstance(turbine_model(model, operation), ControlledTurbine):  # a rotor table is rigid
+        excluded |= set(model.structure.rotor_dofs) - set(turbine.dofs)
+    return [
+        *(d for d in (turbine.dofs if model.dofs == ALL_DOFS else model.dofs) if d not in excluded),
+        *(d for damper in dampers for d in damper.dofs if d.startswith("damper")),
+        *(d for d in ROTOR_SIGNALS if d in turbine.dofs),
+    ]
+
+
+def _with_surface_current(system: System, profile: Current, doppler: bool) -> System:
+    """Apply the current at still water to the drag above it and, if asked, to the waves."""
+    velocity = tuple(current_velocity(profile, 0.0).tolist())
+    shift = velocity[:2] if doppler else ()
+    hydro, surface = system.hydro, system.surface_drag
+    if shift and hydro.members is not None:
+        hydro = replace(hydro, members=replace(hydro.members, doppler=shift))
+    surface = surface and replace(surface, current=velocity, doppler=shift)
+    return replace(system, hydro=hydro, surface_drag=surface, doppler=shift)

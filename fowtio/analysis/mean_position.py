@@ -1,0 +1,90 @@
+"""The mean position of floaters whose turbines are linearised about it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import NamedTuple
+
+from fowtio.analysis.equations import equations_of_motion
+from fowtio.analysis.load_case import Operation, point_label
+from fowtio.analysis.model import Model
+from fowtio.analysis.turbine_point import TurbinePoint
+from fowtio.errors import ModelError
+from model.conventions import dof_unit
+from model.system.assemble import MeanPosition, System, equilibrium
+from model.turbine.control.response import ROTOR_SIGNALS
+
+MAX_LINEARISATIONS = 8
+# The turbine is linearised again until its position changes less. The equilibrium follows the last
+# linearisation, so its own error is of second order.
+_ANGLE_TOLERANCE = 0.005  # rad
+_DEFLECTION_TOLERANCE = 0.005  # of the rotor radius; likewise the idling speed over the wind speed
+Balance = Callable[[Sequence[System]], Sequence[tuple[System, MeanPosition]]]
+"""Gives floaters their equilibria, and may add forces to their systems."""
+
+
+class Equilibrium(NamedTuple):
+    """A floater in its mean position, with the turbine and the equations that gave it."""
+
+    turbine: TurbinePoint
+    system: System
+    mean: MeanPosition
+
+    @property
+    def position(self) -> dict[str, float]:
+        """The mean position by degree of freedom."""
+        return dict(zip(self.system.dofs, self.mean.offset.tolist(), strict=True))
+
+
+def relinearised(
+    turbines: Sequence[tuple[Model, Operation, TurbinePoint]], balance: Balance
+) -> list[Equilibrium]:
+    """Linearise turbines about their equilibrium by Newton's method; ModelError if it diverges."""
+    models, operations, first = zip(*turbines, strict=True)
+    points = list(first)
+    for count in range(MAX_LINEARISATIONS):
+        systems = list(map(equations_of_motion, models, operations, points))
+        states = [
+            Equilibrium(point, *balanced)
+            for point, balanced in zip(points, balance(systems), strict=True)
+        ]
+        # Constant matrices cannot follow the position.
+        moving = [k for k, point in enumerate(points) if point.displaced is not None]
+        changes = {k: _change(models[k], operations[k], states[k]) for k in moving}
+        # The first linearisation is only an estimate, even if the floater hardly moves.
+        if not moving or (count and max(changes.values())[0] < 1):
+            return states
+        for k in moving:
+            points[k] = points[k].displaced(states[k].position)
+    k = max(moving, key=changes.__getitem__)
+    _, worst, change = changes[k]
+    raise ModelError(
+        f"{point_label(operations[k].wind_speed, operations[k].parked)}: "
+        f"the mean state of the turbine does not converge: {worst} still changes by "
+        f"{change:.3g} {dof_unit(worst)} after {MAX_LINEARISATIONS} linearisations. Check "
+        "the centres of mass and buoyancy, the stiffness of the turbine, and the blade pitch and "
+        "yaw error of an idling rotor"
+    )
+
+
+def _change(model: Model, operation: Operation, state: Equilibrium) -> tuple[float, str, float]:
+    """Return the largest change since the linearisation over its tolerance, its DOF and size."""
+    radius = model.rotor.diameter / 2
+    turbine = state.turbine.matrices
+    position = state.position
+    change = {
+        dof: abs(position.get(dof, x) - x)
+        for dof, x in zip(turbine.dofs, turbine.point, strict=True)
+    }
+    limits = {
+        dof: _ANGLE_TOLERANCE if dof_unit(dof) == "rad" else _DEFLECTION_TOLERANCE * radius
+        for dof in turbine.dofs[2:]  # surge and sway do not change the turbine
+        if dof not in ROTOR_SIGNALS[1:]
+    }
+    limits["rotor_speed"] = _DEFLECTION_TOLERANCE * operation.wind_speed / radius + 1e-9
+    return max((change.get(d, 0.0) / limit, d, change.get(d, 0.0)) for d, limit in limits.items())
+
+
+def uncoupled(systems: Sequence[System]) -> list[tuple[System, MeanPosition]]:
+    """Return the equilibria of floaters that share no moorings; this is a `Balance`."""
+    return [(system, equilibrium(system)) for system in systems]

@@ -1,0 +1,68 @@
+"""Which turbine model applies to an operating condition, and how its matrices are mounted."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from fowtio.analysis.load_case import SAME_SPEED, Operation
+from fowtio.analysis.model import Model, TurbineModel
+from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.parked import ParkedTurbine
+from fowtio.analysis.turbine.tabulated import TabulatedTurbine
+from fowtio.analysis.turbine.turbulence import in_turbulence, with_gradients, with_yaw_error
+from fowtio.analysis.turbine_point import TurbinePoint
+from fowtio.analysis.wind import turbulent_wind
+from model.environment.rotor_wind import RotorSensitivity
+from model.turbine.control.response import mounted_response
+from model.turbine.structure.interface import MatrixTurbine
+from model.turbine.structure.turbine import mounted
+
+
+def turbine_model(model: Model, operation: Operation) -> TurbineModel | None:
+    """Return the turbine model that applies to an operating condition; see `Model.turbines`."""
+    candidates: tuple[TurbineModel, ...] = (ParkedTurbine(), *model.turbines)
+    speed = operation.wind_speed
+    covering = [t for t in candidates if t.covers(operation)]
+    exact = (t for t in covering if any(abs(s - speed) < SAME_SPEED for s in t.wind_speeds))
+    return next(exact, covering[-1]) if covering else None
+
+
+def turbine_table(model: Model, operation: Operation) -> TabulatedTurbine | None:
+    """Return the matrices that give the turbine, in open or closed loop; None without any."""
+    turbine = turbine_model(model, operation)
+    if isinstance(turbine, ControlledTurbine):
+        return turbine.remainder
+    return turbine if isinstance(turbine, TabulatedTurbine) else None
+
+
+def is_aeroelastic(model: Model, operation: Operation) -> bool:
+    """Return whether the turbine has blade elements, unlike linearisations and rotor tables."""
+    turbine = turbine_model(model, operation)
+    if isinstance(turbine, ControlledTurbine):
+        return turbine.uses_blades(model)
+    return isinstance(turbine, ParkedTurbine) and not model.equivalent_structure
+
+
+def mounted_on_floater(model: Model, operation: Operation, point: TurbinePoint) -> TurbinePoint:
+    """Return upright matrices in the platform's frame, with their sampling of the wind."""
+    structure = model.yawed(operation.parked.yaw_error if operation.parked else 0.0)
+    controlled = point.controlled
+    turbine = point.matrices
+    heading = operation.wind_heading
+    if operation.parked is None and operation.wind_speed > 0:
+        wind = turbulent_wind(operation, model.structure, model.options)
+        point = in_turbulence(model, point, wind)
+        turbine = with_yaw_error(point.matrices, operation.yaw_error)
+        heading -= operation.yaw_error
+    frame = structure.frame(heading)
+    if operation.wind_speed > 0:
+        turbine, rotor = with_gradients(turbine, structure, operation.wind_speed)
+        if controlled is not None and isinstance(rotor, RotorSensitivity):
+            rotor = replace(rotor, speed_std=controlled.speed_std)
+        turbine = replace(turbine, sampling=rotor)
+    if controlled is not None:
+        controlled = replace(controlled, response=mounted_response(controlled.response, frame))
+    turbine = mounted(turbine, frame)
+    sections = model.options.extras.tower_sections
+    whole = MatrixTurbine(turbine, structure, sections, tower=not model.equivalent_structure)
+    return replace(point, matrices=turbine, mounted=whole, controlled=controlled)

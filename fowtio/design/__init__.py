@@ -1,0 +1,1 @@
+"""The design of a floater: hulls with their studies, their coefficients, cost and optimisation."""

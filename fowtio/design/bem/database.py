@@ -1,0 +1,182 @@
+"""The file of the coefficient database: written packed, read with its checksum verified."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import tomllib
+from dataclasses import asdict, fields
+from pathlib import Path
+
+import numpy as np
+import xarray as xr
+
+from fowtio.design.bem.family import DIMENSIONS, DatabasePlan
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.netcdf import write_dataset
+from fowtio.resources import case_folder
+from fowtio.study.hull.meshes import load_capytaine
+from model.hydro.database import HydroDatabase
+
+FORM = "fowtio hydrodynamic database 2"
+_FIXED_LENGTH = (*DIMENSIONS, "depth_points", "panels")
+_AXES = (*DIMENSIONS, "scaled_frequency", "heading")
+
+
+def write_database(database: HydroDatabase, path: str | Path, plan: DatabasePlan) -> Path:
+    """Write a database as netCDF with its plan, the solver's version and a checksum.
+
+    Finite depths are kept as differences from deep water. Numbers are rounded to 4 parts in a
+    million, for a file of half the size.
+    """
+    path, values = Path(path), np.asarray(database.values)
+    change = values[1:] - values[0]
+    affected = np.flatnonzero(np.any(change != 0, axis=(0, 1, 2, 3, 5)))
+    low = change[..., : int(affected.max()) + 1 if len(affected) else 0, :]
+    data = xr.Dataset(
+        {
+            "deep": ((*DIMENSIONS, "scaled_frequency", "quantity"), _rounded(values[0])),
+            "change": (("finite_depth", *DIMENSIONS, "low_frequency", "quantity"), _rounded(low)),
+            "infinite": ((*DIMENSIONS, "matrix"), _rounded(database.infinite)),
+        },
+        coords={name: getattr(database, name) for name in _AXES}
+        | {"inverse_depth": ("finite_depth", database.inverse_depth[1:])},
+        attrs={
+            "form": FORM,
+            "solver": f"Capytaine {load_capytaine().__version__}",
+            "plan": json.dumps(asdict(plan), default=str),
+            "density": database.density,
+            "gravity": database.gravity,
+            "stretch": database.stretch,
+            "quantities": "added mass 11 33 55 66 15, damping alike, real and imaginary excitation "
+            "(heading, 6), SI, e^{+i omega t}",
+        },
+    )
+    data.attrs["checksum"] = _checksum(data)
+    packed = {str(n): {"zlib": True, "complevel": 6, "shuffle": True} for n in data.data_vars}
+    return write_dataset(path, data, packed)
+
+
+def _rounded(values: np.ndarray) -> np.ndarray:
+    """Return 32-bit numbers with the last 6 of their 24 binary digits zero: they pack better."""
+    bits = np.array(values, dtype=np.float32).view(np.uint32)
+    return ((bits + np.uint32(32)) & np.uint32(0xFFFFFFC0)).view(np.float32)
+
+
+def _checksum(data: xr.Dataset) -> str:
+    """Return the SHA-256 of the numbers of a database's file."""
+    digest = hashlib.sha256()
+    for name in sorted(map(str, data.variables)):
+        digest.update(np.ascontiguousarray(data[name].values).tobytes())
+    return digest.hexdigest()
+
+
+def read_database(path: str | Path | None = None) -> HydroDatabase:
+    """Return a database from its file.
+
+    Parameters
+    ----------
+    path : path, optional
+        By default the database that comes with fowtio.
+
+    Raises
+    ------
+    FormatError
+        When the file is no database or its checksum does not match.
+    ModelError
+        When no database is installed.
+    """
+    data = _read(path)
+    deep, change = data["deep"].values, data["change"].values
+    values = np.repeat(deep[None], 1 + data.sizes["finite_depth"], axis=0)
+    values[1:, ..., : change.shape[-2], :] += change
+    return HydroDatabase(
+        diameter=data["diameter"].values,
+        radius=data["radius"].values,
+        draft=data["draft"].values,
+        scaled_frequency=data["scaled_frequency"].values,
+        heading=data["heading"].values,
+        inverse_depth=np.concatenate([[0.0], data["inverse_depth"].values]),
+        values=values,
+        infinite=data["infinite"].values,
+        **{name: data.attrs[name] for name in ("density", "gravity", "stretch")},
+    )
+
+
+def _read(path: str | Path | None) -> xr.Dataset:
+    """Return the contents of a database's file, checked."""
+    path = bundled_path() if path is None else Path(path)
+    try:
+        with xr.open_dataset(path, engine="h5netcdf") as file:
+            data = file.load()
+    except OSError as error:
+        raise FormatError(
+            path, expected="a coefficient database (netCDF)", found=str(error)
+        ) from None
+    if data.attrs.get("form") != FORM:
+        raise FormatError(
+            path,
+            expected=FORM,
+            found=str(data.attrs.get("form")),
+            hint="fowtio bem --database writes one",
+        )
+    if (found := _checksum(data)) != data.attrs["checksum"]:
+        raise FormatError(
+            path,
+            expected=f"checksum {data.attrs['checksum']}",
+            found=found,
+            hint="The file is damaged; build or fetch it again",
+        )
+    return data
+
+
+def bundled_path() -> Path:
+    """Return the path of the database that comes with fowtio; raise ModelError without one."""
+    path = case_folder("semi_10mw") / "semi_database.nc"
+    if not path.is_file():
+        raise ModelError("no coefficient database is installed; build one: fowtio bem --database")
+    return path
+
+
+def database_plan(path: str | Path | None = None) -> DatabasePlan:
+    """Return the plan that a database was built from.
+
+    Parameters
+    ----------
+    path : path, optional
+        By default the database that comes with fowtio.
+    """
+    with xr.open_dataset(bundled_path() if path is None else path, engine="h5netcdf") as file:
+        return _plan(json.loads(file.attrs["plan"]))
+
+
+def read_plan(path: str | Path) -> DatabasePlan:
+    """Return the plan of a TOML file with fields of DatabasePlan; others are as by default.
+
+    Raises
+    ------
+    FormatError
+        When the file is not TOML or has other fields or values.
+    """
+    try:
+        data = tomllib.loads(Path(path).read_text(encoding="utf-8"))
+    except (OSError, tomllib.TOMLDecodeError, UnicodeDecodeError) as error:
+        raise FormatError(path, expected="TOML", found=str(error)) from None
+    known = {f.name: f.default for f in fields(DatabasePlan)}
+    for name, value in data.items():
+        if name not in known:
+            raise FormatError(path, expected=f"fields of a plan: {', '.join(known)}", found=name)
+        default = known[name]
+        if isinstance(value, list) != isinstance(default, tuple) or (
+            name in _FIXED_LENGTH and isinstance(default, tuple) and len(value) != len(default)
+        ):
+            raise FormatError(path, expected=f"{name} like {default}", found=str(value))
+    return _plan(data)
+
+
+def _plan(data: dict) -> DatabasePlan:
+    lists = {name: tuple(value) for name, value in data.items() if isinstance(value, list)}
+    if "depths" in lists:
+        lists["depths"] = tuple(map(float, lists["depths"]))
+    data.update(lists)
+    return DatabasePlan(**data)

@@ -1,0 +1,258 @@
+"""Parallel, resumable computation of the hydrodynamic coefficients of one hull."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.atomic import inside
+from fowtio.design.bem.solver import (
+    FAR_FIELD,
+    BemSettings,
+    capytaine_body,
+    extrapolated,
+    far_field,
+    green_function,
+    solve_frequency,
+)
+from fowtio.parallel import claim_folder, workers
+from fowtio.progress import log
+from fowtio.study.hull.file import HullFile
+from fowtio.study.hull.meshes import hull_meshes
+from fowtio.study.hull.panels import mesh_hydrostatics, whole
+from model.conventions import rigid_mass, weight_stiffness
+from model.hydro.coefficients import HydroCoefficients, excitation_at
+from model.hydro.far_field import far_field_drift
+
+_FORM = 4  # of the files that hold a frequency
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class BemSolution:
+    """The coefficients of a hull and their accuracy.
+
+    Attributes
+    ----------
+    drift : (m, n, 2) array
+        Mean drift force in surge and sway per amplitude squared, at the headings and frequencies of
+        `hydro` [N/m²].
+    quality : dict
+        panels of each mesh; asymmetry of the added mass over its largest element;
+        pressure_damping_gap (6), the largest difference of the damping from the pressure on the
+        hull, over the peak; zero_frequency_gap (6), change of the added mass from zero to the
+        lowest frequency; bottom_at_infinite_frequency, fraction by which the bottom would change
+        heave; mesh_change, A at infinite frequency and the peak of B on the coarse mesh, on the
+        fine one and extrapolated.
+    """
+
+    hull: HullFile
+    hydro: HydroCoefficients
+    drift: np.ndarray
+    quality: dict
+
+
+def solve_hull(hull: HullFile, folder: str | Path, *, jobs: int = 1) -> BemSolution:
+    """Return the coefficients of a hull.
+
+    Two meshes are solved and extrapolated; a mesh file is solved as it is.
+
+    Parameters
+    ----------
+    folder : path
+        Keeps the solution of every frequency in `solved`; a run in the same folder continues from
+        there.
+
+    Raises
+    ------
+    ModelError
+        When Capytaine is not installed, or the folder holds solutions of another hull.
+    """
+    solved, omega = inside(folder, "solved"), _frequencies(hull.bem)
+    claim_folder(solved, "hull.json", _description(hull))
+    log.info("loading the Green function (its table is computed once, for a minute or more)")
+    green_function()
+    with workers(jobs) as run:
+        rows = run(
+            partial(_solve_meshes, hull),
+            omega,
+            [solved / f"omega_{w:.6f}.npz" for w in omega],
+            "frequency %d of %d",
+        )
+    return _assembled(hull, omega, rows)
+
+
+def _frequencies(bem: dict) -> np.ndarray:
+    """Return evenly spaced frequencies [rad/s], with zero first and infinity last."""
+    grid = np.linspace(bem["frequency_low"], bem["frequency_high"], int(bem["frequency_count"]))
+    return np.concatenate([[0.0], grid, [np.inf]])
+
+
+def _description(hull: HullFile) -> str:
+    """Return everything that the solutions of a hull depend on."""
+    text = json.dumps([_FORM, hull.kind, hull.shape, hull.bem], sort_keys=True)
+    if hull.hull is not None:  # the braces depend on the height of the tower base
+        text += repr([np.round(m.end, 6).tolist() for m in hull.hull.wetted])
+    else:
+        text += hashlib.sha256((hull.path.parent / hull.shape["file"]).read_bytes()).hexdigest()
+    return text
+
+
+def _settings(bem: dict) -> BemSettings:
+    return BemSettings(
+        depth=float(bem["depth"]),
+        density=bem["density"],
+        gravity=bem["gravity"],
+        method=bem["method"],
+        lid=bem["lid"],
+        headings=tuple(np.radians(bem["headings"])),
+    )
+
+
+def _solve_meshes(hull: HullFile, omega: float) -> dict[str, np.ndarray]:
+    """Apply `solve_frequency` [rad/s] to all meshes of a hull; the keys carry the mesh number."""
+    settings, out = _settings(hull.bem), dict[str, np.ndarray]()
+    for k, mesh in enumerate(hull_meshes(hull, omega)):
+        solution = solve_frequency(capytaine_body(mesh, lid=settings.lid), omega, settings)
+        out |= {f"{name}_{k}": value for name, value in solution.items()}
+    return out
+
+
+def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSolution:
+    """Return the coefficients from the solutions of all frequencies."""
+    meshes, settings = hull_meshes(hull), _settings(hull.bem)
+    symmetry, waves = meshes[0].symmetry, omega[1:-1]
+
+    def on_meshes(name: str, chosen: Sequence[dict]) -> list[np.ndarray]:
+        """Return a result (frequency, ...) on every mesh, and extrapolated."""
+        values = [np.array([r[f"{name}_{k}"] for r in chosen]) for k in range(len(meshes))]
+        return values if len(values) == 1 else [*values, extrapolated(*values)]
+
+    def damping(circle: np.ndarray) -> np.ndarray:
+        return np.array(
+            [far_field(c, symmetry, w, settings) for c, w in zip(circle, waves, strict=True)]
+        )
+
+    added = on_meshes("added_mass", rows)
+    radiation = [damping(circle) for circle in on_meshes("circle", rows[1:-1])]
+    pressure = on_meshes("pressure_damping", rows[1:-1])[-1]
+    force = np.swapaxes(on_meshes("excitation", rows[1:-1])[-1], 0, 1)
+    heading, force = full_circle(np.array(settings.headings), force, symmetry)
+    stiffness, volume, centre = mesh_hydrostatics(meshes[-1], settings.density, settings.gravity)
+    limit = added[-1]
+    hydro = HydroCoefficients(
+        omega=waves,
+        added_mass=limit[1:-1],
+        radiation_damping=radiation[-1],
+        added_mass_zero=limit[0],
+        added_mass_infinite=limit[-1],
+        heading=heading,
+        excitation=force,
+        hydrostatic_stiffness=stiffness,
+        volume=volume,
+        centre_of_buoyancy=centre,
+        density=settings.density,
+        gravity=settings.gravity,
+        depth=settings.depth,
+    )
+    quality = {
+        "panels": [len(whole(m)) for m in meshes],
+        "asymmetry": float(max(r["asymmetry_0"] for r in rows)),
+        "pressure_damping_gap": _peak_gap(radiation[-1], pressure),
+        "zero_frequency_gap": [float(abs(limit[0, k, k] / limit[1, k, k] - 1)) for k in range(6)],
+        "bottom_at_infinite_frequency": _bottom_fraction(
+            limit[-1, 2, 2] / settings.density, volume, settings.depth
+        ),
+    }
+    if len(meshes) == 2:
+        quality["mesh_change"] = {
+            f"{letter}{k + 1}{k + 1}": [float(v[:, k, k].max()) for v in values]
+            for letter, values in (("A", [a[-1:] for a in added]), ("B", radiation))
+            for k in range(6)
+        }
+    kochin = on_meshes("kochin", rows[1:-1])
+    drifts = [_drift(k, hydro, hull.bem) for k in kochin[: len(meshes)]]
+    drift = drifts[0] if len(drifts) == 1 else extrapolated(*drifts)
+    _, drift = full_circle(np.array(settings.headings), drift, symmetry)
+    return BemSolution(hull=hull, hydro=hydro, drift=drift[..., :2], quality=quality)
+
+
+def _drift(kochin: np.ndarray, hydro: HydroCoefficients, bem: dict) -> np.ndarray:
+    """Return the mean drift force (m, n, 6) at the headings that were solved, surge and sway alone.
+
+    Of a hull that floats freely with its displaced mass, or is held.
+    """
+    heading = np.radians(bem["headings"])
+    water = {name: getattr(hydro, name) for name in ("depth", "density", "gravity")}
+    velocity = np.zeros((len(hydro.omega), len(heading), 6), dtype=complex)
+    if bem["gyration"] is not None:
+        velocity = _free_velocity(hydro, heading, bem["centre_of_mass"], bem["gyration"])
+    out = np.zeros((len(heading), len(hydro.omega), 6))
+    for n, omega in enumerate(hydro.omega):
+        out[:, n, :2] = far_field_drift(kochin[n], FAR_FIELD, velocity[n], heading, omega, **water)
+    return out
+
+
+def _free_velocity(
+    hydro: HydroCoefficients, heading: np.ndarray, height: float, gyration: Sequence[float]
+) -> np.ndarray:
+    """Return the velocity (n, m, 6) of a hull that floats freely, per metre of wave amplitude."""
+    assert hydro.volume is not None
+    assert hydro.centre_of_buoyancy is not None
+    mass = hydro.density * hydro.volume
+    centre = [*hydro.centre_of_buoyancy[:2], height]
+    body = rigid_mass(mass, centre, mass * np.diag(np.square(gyration)))
+    stiffness = hydro.hydrostatic_stiffness + weight_stiffness(mass, centre, hydro.gravity)
+    omega = hydro.omega[:, None, None]
+    dynamic = -(omega**2) * (body + hydro.added_mass) + 1j * omega * hydro.radiation_damping
+    force = excitation_at(hydro, hydro.omega, heading)
+    motion = np.linalg.solve(dynamic + stiffness, np.moveaxis(force, 0, -1))
+    return 1j * omega * motion.swapaxes(1, 2)
+
+
+def _bottom_fraction(added: float, volume: float, depth: float) -> float:
+    """Return the relative seabed effect on the deep-water heave added mass at infinite frequency.
+
+    added is the added mass over the density [m³]. Hull and image above still water are a dipole,
+    its images below the bottom lie 2 depth away.
+    """
+    return float((added + volume) ** 2 / (4 * np.pi * depth**3 * added))
+
+
+def _peak_gap(damping: np.ndarray, pressure: np.ndarray) -> list[float]:
+    """Return the largest deviation from pressure-integrated damping over its peak, by motion."""
+    peak, gap = (
+        np.abs(np.diagonal(x, axis1=1, axis2=2)).max(axis=0) for x in (damping, pressure - damping)
+    )
+    return [float(x) for x in gap / np.where(peak > 0, peak, 1.0)]
+
+
+def full_circle(
+    heading: np.ndarray, force: np.ndarray, symmetry: str
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return excitation at ascending headings, with mirror images where the hull has them.
+
+    Parameters
+    ----------
+    heading : (m) array
+        [rad]
+    force : (m, n, 6) array
+
+    Returns
+    -------
+    (k) array
+        Headings [rad], on both sides of the plane y = 0 when the hull is symmetric about it.
+    (k, n, 6) array
+    """
+    order = np.argsort(heading)
+    heading, force = heading[order], force[order]
+    if symmetry == "none" or heading[0] < -1e-9:
+        return heading, force
+    inner = (heading > 1e-9) & (heading <= np.pi + 1e-9)
+    mirrored = force[inner][::-1] * np.array([1.0, -1, 1, -1, 1, -1])
+    return np.concatenate([-heading[inner][::-1], heading]), np.concatenate([mirrored, force])

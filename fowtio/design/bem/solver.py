@@ -1,0 +1,365 @@
+"""Boundary-element solution of a hull with Capytaine (the extra `bem`).
+
+Linear potential flow: radiation and diffraction by constant panels. The error of constant flat
+panels is of order 1.0 to 1.4 in their size, so the coefficients of two meshes, one with half the
+panel sides of the other, are extrapolated. Damping follows from the excitation by waves from all
+around (Haskind's relation): from the pressure on the hull it is the small imaginary part of a large
+number, with three to four times the error.
+"""
+
+from __future__ import annotations
+
+import zipfile
+import zlib
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import numpy as np
+
+from fowtio.atomic import copy_path, move_file, remove_file
+from fowtio.study.hull.meshes import load_capytaine
+from fowtio.study.hull.panels import HullMesh
+from model.environment.airy import wavenumber
+from model.hydro.far_field import far_field_damping, sector_headings
+
+EXTRAPOLATION = 0.77
+DEEP = 5.0
+SECTOR_STEP = np.radians(5.0)
+FAR_FIELD = np.radians(np.arange(0.0, 360.0, 4.0))
+DOFS = ("Surge", "Sway", "Heave", "Roll", "Pitch", "Yaw")
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class BemSettings:
+    """How a hull is solved.
+
+    Attributes
+    ----------
+    depth : float
+        Of the water [m], inf for deep water.
+    density : float
+        Of the water [kg/m³].
+    gravity : float
+        [m/s²]
+    headings : tuple of float
+        [rad]
+    method : {"direct", "indirect"}
+        Solves for the potential, or for sources.
+    lid : bool
+        Use the mesh's lid against irregular frequencies.
+    """
+
+    depth: float = np.inf
+    density: float = 1025.0
+    gravity: float = 9.80665
+    headings: tuple[float, ...] = (0.0,)
+    method: str = "direct"
+    lid: bool = True
+
+
+@cache
+def green_function(**table):
+    """Return Capytaine's Green function with its table.
+
+    Capytaine computes the table once, for a minute or more, and keeps it in its cache folder. Here
+    the file appears there whole, so that other processes never read a part of it, and a damaged one
+    is replaced.
+
+    Parameters
+    ----------
+    **table
+        Parameters of Capytaine's `Delhommeau`.
+    """
+    cpt = load_capytaine()
+    from capytaine.tools.cache_on_disk import cache_directory
+
+    folder = Path(cache_directory()).resolve()
+    with TemporaryDirectory(dir=folder, prefix=".") as private:
+        for file in folder.glob("tabulation_*.npz"):
+            copy_path(file, Path(private, file.name))
+        try:
+            out = cpt.Delhommeau(tabulation_cache_dir=private, **table)
+        except (zipfile.BadZipFile, zlib.error):
+            for file in Path(private).iterdir():
+                remove_file(file.parent, file.name)
+            out = cpt.Delhommeau(tabulation_cache_dir=private, **table)
+        for file in Path(private).iterdir():
+            move_file(folder, file.relative_to(folder), file.name)
+    return out
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class BemBody:
+    """A body to solve."""
+
+    floating: object
+    symmetry: str
+
+
+def capytaine_body(mesh: HullMesh, *, lid: bool = True) -> BemBody:
+    """Return the body of a mesh, with its symmetries, about the origin.
+
+    Parameters
+    ----------
+    lid : bool
+        Use the mesh's lid.
+    """
+    cpt = load_capytaine()
+
+    def symmetric(panels):
+        from capytaine.meshes.symmetric_meshes import ReflectionSymmetricMesh, RotationSymmetricMesh
+
+        part = cpt.Mesh(
+            vertices=panels.reshape(-1, 3), faces=np.arange(4 * len(panels)).reshape(-1, 4)
+        )
+        if mesh.symmetry == "none":
+            return part
+        part = ReflectionSymmetricMesh(part, plane="xOz")
+        if mesh.symmetry == "xz yz":
+            return ReflectionSymmetricMesh(part, plane="yOz")
+        return RotationSymmetricMesh(part, n=3) if mesh.symmetry == "three-fold xz" else part
+
+    floating = cpt.FloatingBody(
+        mesh=symmetric(mesh.part),
+        lid_mesh=symmetric(mesh.lid) if lid and len(mesh.lid) else None,
+        dofs=cpt.rigid_body_dofs(rotation_center=(0.0, 0.0, 0.0)),
+        name="hull",
+    )
+    return BemBody(floating=floating, symmetry=mesh.symmetry)
+
+
+def extrapolated(coarse, fine):
+    """Return coefficients extrapolated to panels of no size.
+
+    The result is fine + EXTRAPOLATION (fine - coarse), with the weight 1 / (2^p - 1) of an error of
+    order p = 1.2, between the orders seen for heave (1.0) and surge (1.4) with constant panels on
+    round columns.
+
+    Parameters
+    ----------
+    coarse, fine : (...) array
+        Coefficients of two meshes, the fine one with half the panel sides.
+
+    Returns
+    -------
+    (...) array
+    """
+    return fine + EXTRAPOLATION * (np.asarray(fine) - np.asarray(coarse))
+
+
+def solve_frequency(body: BemBody, omega: float, settings: BemSettings) -> dict[str, np.ndarray]:
+    """Return the solution at one frequency, with the time factor e^{+iωt}.
+
+    Frequencies 0 and inf are solved in deep water and give the added mass alone. Where k h > DEEP
+    the water counts as deep (tanh k h = 1 to 1e-4): the Green function is then quicker and the same
+    to four digits.
+
+    Parameters
+    ----------
+    omega : float
+        [rad/s]
+
+    Returns
+    -------
+    dict
+        added_mass (6, 6) and pressure_damping (6, 6) from the pressure on the hull; asymmetry of
+        the added mass over its largest element; excitation (m, 6); circle (b, 6), the excitation at
+        the headings that `far_field` takes; kochin (t, 6 + m), Kochin functions at the directions
+        FAR_FIELD of motions with unit velocity and of waves scattered at the hull [m³/s].
+    """
+    cpt = load_capytaine()
+    solver = cpt.BEMSolver(method=settings.method, green_function=green_function())
+    floating, depth = body.floating, _effective_depth(omega, settings)
+    common = {
+        "body": floating,
+        "omega": omega,
+        "water_depth": depth,
+        "rho": settings.density,
+        "g": settings.gravity,
+    }
+    if omega == 0 or np.isinf(omega):
+        results = [
+            solver.solve(cpt.RadiationProblem(radiating_dof=d, **common), keep_details=False)
+            for d in DOFS
+        ]
+        added = np.array([[r.added_mass[dof] for r in results] for dof in DOFS])
+        damping, force, headings = np.zeros((6, 6)), np.zeros((0, 6)), tuple[float, ...]()
+        kochin = np.zeros((len(FAR_FIELD), 6 + len(settings.headings)))
+    else:
+        headings = settings.headings
+        around = (*headings, *sector_headings(body.symmetry, SECTOR_STEP))
+        waves = [cpt.DiffractionProblem(wave_direction=beta, **common) for beta in around]
+        added, damping, force, kochin = _radiation_and_diffraction(
+            floating, waves, omega, depth, settings, solver
+        )
+    return {
+        "added_mass": (added + added.T) / 2,
+        "pressure_damping": (damping + damping.T) / 2,
+        "asymmetry": np.abs(added - added.T).max() / np.abs(added).max(),
+        "excitation": np.conj(force[: len(headings)]),
+        "circle": np.conj(force[len(headings) :]),
+        "kochin": np.conj(kochin),
+    }
+
+
+def far_field(circle: np.ndarray, symmetry: str, omega: float, settings: BemSettings) -> np.ndarray:
+    """Return the radiation damping that goes with the excitation by waves from all around.
+
+    Parameters
+    ----------
+    circle : (b, 6) array
+        From `solve_frequency`.
+    omega : float
+        [rad/s]
+
+    Returns
+    -------
+    (6, 6) array
+        Zero at zero and infinite frequency.
+    """
+    if not len(circle):
+        return np.zeros((6, 6))
+    return far_field_damping(
+        circle,
+        symmetry,
+        omega,
+        depth=_effective_depth(omega, settings),
+        density=settings.density,
+        gravity=settings.gravity,
+    )
+
+
+def _effective_depth(omega: float, settings: BemSettings) -> float:
+    """Return the water depth for the solution of a frequency.
+
+    Capytaine's finite-depth Green function is inaccurate at infinite frequency.
+    """
+    finite = 0 < omega < np.sqrt(DEEP * settings.gravity / settings.depth)
+    return settings.depth if finite else np.inf
+
+
+def _radiation_and_diffraction(body, waves, omega, depth, settings, solver):
+    """Return added mass, damping, excitation and Kochin functions (e^{-i omega t})."""
+    from capytaine.bem.airy_waves import airy_waves_pressure
+
+    panels, wet = body.mesh_including_lid, body.hull_mask
+    motion = np.stack(
+        [np.sum(_motion(body, dof) * body.mesh.faces_normals, axis=1) for dof in DOFS], axis=1
+    )
+    condition = np.zeros((panels.nb_faces, 6 + len(waves)), dtype=complex)
+    condition[wet, :6] = motion
+    for k, wave in enumerate(waves):
+        condition[:, 6 + k] = wave.boundary_condition
+    matrices = solver.engine.build_matrices(
+        panels,
+        panels,
+        free_surface=0.0,
+        water_depth=depth,
+        wavenumber=float(wavenumber(omega, depth, settings.gravity)),
+        adjoint_double_layer=settings.method == "indirect",
+    )
+    weighted = (motion * body.mesh.faces_areas[:, None]).T
+    potential = _potential(*matrices, condition, settings.method)[wet]
+    forces = -1j * omega * settings.density * weighted @ potential
+    incident = -weighted @ np.stack(
+        [airy_waves_pressure(body.mesh.faces_centers, wave) for wave in waves], axis=1
+    )
+    count = 6 + len(settings.headings)
+    k = float(wavenumber(omega, depth, settings.gravity))
+    kochin = _kochin(body.mesh, potential[:, :count], condition[wet, :count], k, depth)
+    return forces[:, :6].imag / omega, -forces[:, :6].real, (forces[:, 6:] + incident).T, kochin
+
+
+def _kochin(mesh, potential: np.ndarray, velocity: np.ndarray, k: float, depth: float):
+    """Return the Kochin functions (t, w) of potentials (p, w) with normal velocities (p, w).
+
+    Integral of ψ ∂φ/∂n - φ ∂ψ/∂n over the hull, with ψ = cosh k(z + h) / cosh kh exp(-ik (x cos θ +
+    y sin θ)); J. N. Newman, J. Ship Research 11 (1967) 51.
+    """
+    x, y, z = mesh.faces_centers.T
+    nx, ny, nz = mesh.faces_normals.T
+    deep = np.exp(-2 * k * (z + depth)) if np.isfinite(depth) else 0.0
+    height = np.exp(k * z) * (1 + deep) / (1 + np.exp(-2 * k * depth))
+    steepness = (1 - deep) / (1 + deep)
+    cos, sin = np.cos(FAR_FIELD)[:, None], np.sin(FAR_FIELD)[:, None]
+    wave = height * np.exp(-1j * k * (x * cos + y * sin)) * mesh.faces_areas
+    slope = k * (steepness * nz - 1j * (nx * cos + ny * sin))
+    return wave @ velocity - (wave * slope) @ potential
+
+
+def _motion(body, dof: str) -> np.ndarray:
+    shape = body.dofs[dof]
+    return shape.evaluate_motion(body.mesh) if hasattr(shape, "evaluate_motion") else shape
+
+
+def _potential(single, double, condition: np.ndarray, method: str) -> np.ndarray:
+    """Return panel potentials (p, k) for normal velocities (p, k) from Capytaine's matrices.
+
+    Symmetric hulls have block-circulant matrices; a discrete Fourier transform over the copies
+    makes them block-diagonal.
+    """
+    if isinstance(single, np.ndarray):
+        return _solved(single, double, condition, method)
+    blocks = [np.asarray(m.blocks) for m in (single, double)]
+    if len(blocks[0]) == 6:
+        return _three_fold(blocks[0], blocks[1], condition, method)
+    shape = (2, 2) if len(blocks[0]) == 4 else (2,)
+    axes, count = tuple(range(len(shape))), condition.shape[1]
+    known = np.fft.fftn(condition.reshape(*shape, -1, count), axes=axes).reshape(
+        len(blocks[0]), -1, count
+    )
+    diagonal = [
+        np.fft.fftn(b.reshape(*shape, *b.shape[1:]), axes=axes).reshape(b.shape) for b in blocks
+    ]
+    found = _solved(diagonal[0], diagonal[1], known, method)
+    return np.fft.ifftn(found.reshape(*shape, -1, count), axes=axes).reshape(condition.shape)
+
+
+def _solved(single, double, known, method: str) -> np.ndarray:
+    """Return the potential: from sources (indirect) or from Green's second identity (direct)."""
+    if method == "direct":
+        return np.linalg.solve(double, single @ known)
+    return single @ np.linalg.solve(double, known)
+
+
+def _three_fold(single, double, condition, method: str) -> np.ndarray:
+    """Return the potential on a hull with three-fold and mirror symmetry.
+
+    The blocks (6, n, n) are the first columns of the matrices.
+
+    The transform over the three turns leaves a symmetric part, which the mirror splits in two, and
+    two parts that are each other's mirror image, so that one factorisation serves both.
+    """
+    n, count = single.shape[1], condition.shape[1]
+    known = np.fft.fft(condition.reshape(3, 2 * n, count), axis=0)
+    w = np.exp(2j * np.pi / 3)
+
+    def split(m):
+        a, b, c, d, e, f = m
+        p, q = a + c + e, b + d + f
+        turned = np.empty((2 * n, 2 * n), dtype=complex)
+        turned[:n, :n], turned[:n, n:] = (
+            a + w.conjugate() * c + w * e,
+            b + w.conjugate() * f + w * d,
+        )
+        turned[n:, :n], turned[n:, n:] = (
+            b + w.conjugate() * d + w * f,
+            a + w.conjugate() * e + w * c,
+        )
+        return np.stack([p + q, p - q]), turned
+
+    (s0, s1), (d0, d1) = split(single), split(double)
+    first, second = known[0, :n], known[0, n:]
+    even, odd = _solved(s0, d0, np.stack([first + second, first - second]) / 2, method)
+    mirror = np.roll(known[2], n, axis=0)
+    both = _solved(s1, d1, np.concatenate([known[1], mirror], axis=1), method)
+    found = np.stack(
+        [
+            np.concatenate([even + odd, even - odd]),
+            both[:, :count],
+            np.roll(both[:, count:], n, axis=0),
+        ]
+    )
+    return np.fft.ifft(found, axis=0).reshape(condition.shape)

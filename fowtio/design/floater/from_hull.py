@@ -1,0 +1,320 @@
+"""From the dimensions of a hull to a study: ballast, moorings, coefficients, deck."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from functools import cached_property, partial
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.atomic import atomic_folder, inside, safe_name
+from fowtio.design.bem.quick import quick_coefficients
+from fowtio.design.bem.sources import HydroSource, bem_coefficients, database_coefficients
+from fowtio.design.floater.deck_writer import DeckPlan, floater_plan, write_deck
+from fowtio.design.floater.hull_moorings import (
+    leg_length,
+    leg_stiffness,
+    propose_moorings,
+    water_load,
+)
+from fowtio.design.floater.turbine import Turbine, read_turbine
+from fowtio.errors import FowtioError, ModelError
+from fowtio.progress import entry_point, log
+from fowtio.study.hull.file import HullFile, read_hull
+from fowtio.study.site import Site, load_site
+from model.conventions import weight_stiffness
+from model.environment.metocean.bins import expected_sea
+from model.environment.metocean.contours import highest_sea, level_range, reliability_index
+from model.environment.sea import shortest_period
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.mooring.system import mooring_state
+from model.sizing.cost import CostItem, floater_cost
+from model.sizing.floater import MooredHull, float_hull
+from model.sizing.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
+from model.turbine.structure.matrices import rotor_nacelle
+from model.turbine.structure.tower_fe import bending_modes, fit_polynomials, with_modes
+from model.turbine.structure.turbine import platform_matrices
+
+COEFFICIENTS = ("quick", "bem", "database")
+_MAX_HEEL = np.radians(10.0)
+_MIN_CLEARANCE = 10.0  # m between keel and seabed
+RETURN_PERIOD = 50.0  # years
+_OPERATION = {"below_rated": 0.7, "rated": 1.05, "above_rated": 1.6}  # wind over rated wind
+_SEAS = ((1.3, 8.0), (2.1, 9.0), (3.6, 10.5))  # Hs [m] and Tp [s] without a site
+_STORM = (40.0, 9.5, 13.5)  # wind [m/s], Hs and Tp without a site
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class NewStudy:
+    """A floating turbine made from a hull file. Its coefficients are computed on first use.
+
+    Attributes
+    ----------
+    study : Path
+        The study file that `new_study` writes.
+    load : float
+        Steady horizontal load for which the moorings are sized [N].
+    """
+
+    study: Path
+    hull: HullFile
+    turbine: Turbine
+    platform: MooredHull
+    moorings: StationKeeping
+    load: float
+    source: HydroSource | None = None  # by default `quick_coefficients`
+
+    @cached_property
+    def hydro(self) -> HydroCoefficients:
+        """Hydrodynamic coefficients of the hull."""
+        source = self.source or partial(quick_coefficients, **self.hull.water)
+        return source(self.platform.hull)
+
+    @property
+    def heel(self) -> float:
+        """Heel under the maximum thrust [rad]."""
+        turbine, mass = self.turbine, self.turbine.mass
+        weight = weight_stiffness(mass.mass, [0.0, 0.0, mass.height], self.hull.bem["gravity"])
+        force = turbine.thrust * np.array([1.0, 0.0, 0.0, 0.0, turbine.structure.hub_height, 0.0])
+        return float(np.linalg.solve(self.platform.stiffness + weight, force)[4])
+
+    @property
+    def legs(self) -> float:
+        """Length of the two legs in which a line ends at the hull [m]."""
+        return leg_length(self.hull, self.moorings, self._missing_yaw_stiffness)
+
+    @cached_property
+    def account(self) -> tuple[CostItem, ...]:
+        """Cost items at the default prices, with anchors for the steady load."""
+        moorings = self.moorings
+        loaded = mooring_state(moorings.mooring, [moorings.offset, 0.0, 0.0, 0.0, 0.0, 0.0])
+        return floater_cost(self.platform, moorings.sections, moorings.kind, loaded)
+
+    @property
+    def notes(self) -> tuple[str, ...]:
+        """What a designer should check."""
+        notes, file, needed = [], self.hull, self._missing_yaw_stiffness
+        if self.heel > _MAX_HEEL:
+            notes.append(
+                f"the maximum thrust heels the floater by {np.degrees(self.heel):.1f} deg; designs "
+                f"usually stay below {np.degrees(_MAX_HEEL):.0f}"
+            )
+        if file.kind == "barge" and self.source is None:
+            notes.append(
+                "quick coefficients have errors of up to 26 % for a barge; use --coefficients bem"
+            )
+        given = file.mooring["delta"]
+        if given and leg_stiffness(self.moorings, given)[5, 5] * YAW_MARGIN < needed:
+            free = replace(file, mooring=file.mooring | {"delta": None})
+            notes.append(
+                f"in wind, roll and yaw are unstable with legs (delta) of {given:g} m; "
+                f"{leg_length(free, self.moorings, needed):g} m suffice"
+            )
+        return tuple(notes)
+
+    @cached_property
+    def plan(self) -> DeckPlan:
+        """Contents of the deck, with the tower modes on this floater by finite elements."""
+        structure, legs = self.turbine.structure, leg_stiffness(self.moorings, self.legs)
+        shapes = bending_modes(
+            structure.tower,
+            rotor_nacelle(structure),
+            self.hydro.gravity,
+            platform_mass=self._mass,
+            platform_stiffness=self.platform.stiffness + legs,
+        )
+        file = self.hull
+        return replace(
+            floater_plan(self.platform, self.hydro, self.turbine.name, self.study.stem, file.title),
+            added_stiffness=legs,
+            tower_modes=with_modes(structure.tower, fit_polynomials(shapes)).modes,
+            operating=True,
+            hull_file=file.path.resolve() if file.kind == "barge" else None,
+        )
+
+    @cached_property
+    def _mass(self) -> np.ndarray:
+        """Mass and infinite-frequency added mass (6, 6) of the platform."""
+        mass = platform_matrices(self.platform.body, self.hydro.gravity)[0]
+        return mass + infinite_added_mass(self.hydro)
+
+    @cached_property
+    def _missing_yaw_stiffness(self) -> float:
+        """Yaw stiffness that the lines lack for stability in wind [N m/rad]."""
+        mass, stiffness, winds = self._mass, self.platform.stiffness, self.turbine.in_wind
+        try:
+            return yaw_stiffness_in_wind(
+                [mass + t.mass for t in winds],
+                [t.damping for t in winds],
+                [stiffness + t.stiffness for t in winds],
+            )
+        except ValueError as error:
+            raise ModelError(f"{self.hull.path}: {error}") from None
+
+
+@entry_point
+def new_study(
+    path: str | Path,
+    folder: str | Path | None = None,
+    *,
+    turbine: str = "nrel5mw",
+    depth: float | None = None,
+    site: str | None = None,
+    coefficients: str = "quick",
+    current: float = 0.5,
+    jobs: int = 2,
+) -> NewStudy:
+    """Write a study of a floating turbine from the dimensions of its hull.
+
+    Parameters
+    ----------
+    path : path
+        Hull file.
+    folder : path, optional
+        By default named after the hull file.
+    turbine : str
+        A key of TURBINES.
+    depth : float, optional
+        Of the water [m]; by default that of the site, else of the hull file.
+    site : str, optional
+        Site file, or name of one that comes with fowtio, for the load cases.
+    coefficients : {"quick", "bem", "database"}
+        Hydrodynamic coefficients in seconds, by Capytaine, or from the bundled database.
+    current : float
+        At the surface, together with the greatest thrust [m/s].
+    jobs : int
+        Number of processes for Capytaine.
+
+    Raises
+    ------
+    FowtioError
+        When the hull cannot float upright or be held, or the folder is not empty.
+
+    Examples
+    --------
+    >>> made = fowtio.new_study("validation/sites/barge_5mw.toml", "barge", depth=150.0)
+    """
+    if coefficients not in COEFFICIENTS:
+        raise ModelError(f"coefficients is {coefficients!r}; use one of {', '.join(COEFFICIENTS)}")
+    folder = Path(folder) if folder is not None else inside(".", safe_name(Path(path).stem))
+    resumable = {folder / "solved"}  # of an interrupted run with Capytaine
+    if folder.exists() and (not folder.is_dir() or set(folder.iterdir()) - resumable):
+        raise FowtioError(f"{folder} exists and is not empty; name a new folder")
+    location, machine = None if site is None else load_site(site), read_turbine(turbine)
+    cases = initial_cases(machine.rated_wind, machine.structure.hub_height, location)
+    depth = depth or (location.depth if location else None)
+    log.info("ballast and moorings")
+    new = propose_study(path, machine, depth, cases[1]["significant_height"], current=current)
+    new = replace(new, study=folder / new.study)
+    if coefficients == "bem":
+        new = replace(
+            new, source=partial(bem_coefficients, file=new.hull, folder=folder, jobs=jobs)
+        )
+    elif coefficients == "database":
+        new = replace(new, source=partial(database_coefficients, **new.hull.water))
+    with atomic_folder(folder) as temporary:
+        log.info("hydrodynamic coefficients")
+        write_deck(replace(new.plan, cases=cases), temporary)
+    return new
+
+
+def propose_study(
+    path: str | Path,
+    turbine: Turbine,
+    depth: float | None,
+    wave_height: float,
+    *,
+    current: float = 0.5,
+    changes: Mapping[str, float] | None = None,
+) -> NewStudy:
+    """Size the moorings and the ballast of a hull file as `new_study` does, without writing.
+
+    Parameters
+    ----------
+    wave_height : float
+        Significant wave height at rated wind, for the load on the moorings [m].
+    changes : mapping, optional
+        See `read_hull`.
+    """
+    file = read_hull(path, tower_base=turbine.structure.tower.base_height, changes=changes)
+    hull, depth = file.hull, float(depth or file.bem["depth"])
+    if hull is None:
+        raise ModelError(
+            f"{path}: a mesh has no walls and ballast; describe the hull by its dimensions "
+            "(kind = spar, semi, barge or tlp)"
+        )
+    if depth < hull.draft + _MIN_CLEARANCE:
+        raise ModelError(
+            f"{path}: the draft is {hull.draft:g} m and the water {depth:g} m deep; leave "
+            f"{_MIN_CLEARANCE:g} m below the keel"
+        )
+    if not np.isfinite(depth):
+        raise ModelError(f"{path}: moorings need a water depth; give --depth")
+    file = replace(file, bem=file.bem | {"depth": depth})
+    load = turbine.thrust + water_load(file, hull, current, wave_height)
+    try:
+        moorings = propose_moorings(file, hull, turbine, load)
+        floater = float_hull(hull, turbine.mass, moorings.mooring)
+    except ValueError as error:
+        raise ModelError(f"{path}: {error}") from None
+    body, known = floater.body, file.platform
+    if known["centre_of_mass"] is not None:
+        body = replace(body, centre=np.append(body.centre[:2], known["centre_of_mass"]))
+    if known["inertia"] is not None:
+        body = replace(body, inertia=np.diag(known["inertia"]))
+    return NewStudy(
+        study=Path(f"{file.path.stem}.fowt"),
+        hull=file,
+        turbine=turbine,
+        platform=replace(floater, body=body),
+        moorings=moorings,
+        load=load,
+    )
+
+
+def initial_cases(rated: float, hub_height: float, site: Site | None = None) -> list[dict]:
+    """Return load cases below, at and above rated wind, and a storm with the turbine parked.
+
+    Parameters
+    ----------
+    rated : float
+        Rated wind speed [m/s].
+    hub_height : float
+        [m]
+    site : Site, optional
+        Gives the expected sea of each wind speed, and wind and highest sea of 50 years.
+
+    Returns
+    -------
+    list of dict
+        Rows of a study file by key.
+    """
+    speeds = np.round(rated * np.array(list(_OPERATION.values())), 1)
+    seas, storm, turbulence = list(_SEAS), list(_STORM), site.turbulence if site else "B"
+    if site is not None:
+        to_hub = replace(site, hub_height=hub_height).to_hub
+        seas = list(zip(*expected_sea(site.model, to_hub, speeds), strict=True))
+        beta = reliability_index(RETURN_PERIOD, site.state_duration)
+        wind = level_range(site.model, beta)[1] * to_hub
+        storm = [wind, *highest_sea(site.model, beta)[1:]]
+    rows = [
+        _row(name, speed, sea, turbulence=turbulence)
+        for name, speed, sea in zip(_OPERATION, speeds, seas, strict=True)
+    ]
+    return [*rows, _row("storm", storm[0], storm[1:], turbulence=0.11, turbine="parked")]
+
+
+def _row(name: str, speed: float, sea, **further) -> dict:
+    """Return a load case; fitted distributions also give seas that would break."""
+    height = round(float(sea[0]), 2)
+    period = max(float(sea[1]), 1.01 * shortest_period(height))
+    return {
+        "name": name,
+        "wind_speed": round(float(speed), 1),
+        "spectrum": "jonswap",
+        "significant_height": height,
+        "peak_period": round(period, 1),
+        **further,
+    }

@@ -1,0 +1,149 @@
+"""Station keeping of a new hull: design load, fairleads, and lines or tendons."""
+
+from __future__ import annotations
+
+import numpy as np
+
+from fowtio.design.floater.turbine import Turbine
+from fowtio.errors import ModelError
+from fowtio.study.hull.file import HullFile
+from model.mooring.system import mooring_state
+from model.sizing.hull import Hull
+from model.sizing.rope_moorings import PRETENSION, rope_mooring
+from model.sizing.station_keeping import (
+    StationKeeping,
+    catenary_mooring,
+    given_mooring,
+    tendon_mooring,
+)
+
+
+def water_load(file: HullFile, hull: Hull, current: float, height: float) -> float:
+    """Return the steady force [N] of a current [m/s] and of waves of a significant height [m].
+
+    The waves are taken as short, so that each column reflects them: 2/3 ρ g a ζ² (Havelock 1940).
+    """
+    density, gravity = file.bem["density"], file.bem["gravity"]
+    drag = sum(m.drag * m.diameter * np.hypot(*(m.end - m.start)[1:]) for m in hull.wetted)
+    drift = sum(
+        density * gravity * radius * height**2 / 12 for *_, radius in hull.waterline_circles
+    )
+    return float(density / 2 * drag * current**2 + drift)
+
+
+def propose_moorings(file: HullFile, hull: Hull, turbine: Turbine, load: float) -> StationKeeping:
+    """Return lines or tendons that hold a steady load [N]; raise ValueError if none do."""
+    water, points, settings = file.water, hull.fairleads, file.mooring
+    _require_applicable(settings, hull)
+    if settings["system"] != "catenary":
+        return rope_mooring(
+            points,
+            load,
+            settings["system"],
+            offset=settings["offset"] * water["depth"],
+            anchor_radius=settings["anchor_radius"],
+            diameter=settings["line_diameter"],
+            chain_diameter=settings["chain_diameter"],
+            pretension=settings["rope_pretension"] or PRETENSION,
+            **water,
+        )
+    if hull.family == "tlp":
+        weight = water["density"] * water["gravity"] * hull.volume
+        arm = turbine.structure.hub_height - points[0, 2]
+        return tendon_mooring(points, load, arm, settings["pretension"] * weight, **water)
+    given = {"anchor_radius": settings["anchor_radius"], "length": settings["line_length"]}
+    if None in given.values():
+        return catenary_mooring(points, load, offset=settings["offset"] * water["depth"], **water)
+    line = {"kind": settings["line"], "diameter": settings["line_diameter"]}
+    return given_mooring(points, load, **given, **line, **water)
+
+
+def _require_applicable(settings: dict, hull: Hull) -> None:
+    """Raise ValueError for a value of [mooring] that its system would ignore."""
+    system = settings["system"]
+    if hull.family == "tlp" and system != "catenary":
+        raise ValueError("a tension-leg platform has tendons; remove system from [mooring]")
+    ignored = {
+        "line_length": system != "catenary" and settings["line_length"],
+        "line": system != "catenary" and settings["line"] != "chain",
+        "chain_diameter": system == "catenary" and settings["chain_diameter"],
+        "rope_pretension": system != "taut" and settings["rope_pretension"],
+    }
+    if names := [name for name, given in ignored.items() if given]:
+        raise ValueError(
+            f"system {system!r} does not use {' or '.join(names)}; remove it from [mooring]"
+        )
+
+
+def leg_length(hull: HullFile, moorings: StationKeeping, stiffness: float) -> float:
+    """Return the length of the two legs in which every line ends at the hull.
+
+    Parameters
+    ----------
+    hull : HullFile
+        Its own length counts, if it has one.
+    stiffness : float
+        Yaw stiffness that the legs have to add [N m/rad].
+
+    Returns
+    -------
+    float
+        In whole 5 m; 0 for lines without legs [m].
+
+    Raises
+    ------
+    ModelError
+        When legs would reach the seabed.
+    """
+    given = hull.mooring["delta"]
+    if given is not None or not stiffness:
+        return given or 0.0
+    length, hanging = 0.0, _hanging_span(moorings)
+    while leg_stiffness(moorings, length)[5, 5] < stiffness:
+        length += 5.0
+        if length > hanging:
+            raise ModelError(
+                f"{hull.path}: in wind, roll and yaw are unstable unless the moorings add "
+                f"{stiffness / 1e6:.0f} MN m/rad of yaw stiffness, for which legs would have to be "
+                f"longer than the {hanging:.0f} m of line above the seabed; take a larger "
+                "fairlead_radius, a wider hull or a smaller offset"
+            )
+    return length
+
+
+def _hanging_span(moorings: StationKeeping) -> float:
+    """Return the horizontal distance from a fairlead to where its line meets the seabed [m]."""
+    way = moorings.ends("fixed") - moorings.ends("vessel")
+    lying = mooring_state(moorings.mooring, np.zeros(6)).grounded_length
+    lying = lying.reshape(len(way), -1).sum(axis=1)
+    return float(np.min(np.hypot(way[:, 0], way[:, 1]) - lying))
+
+
+def leg_stiffness(moorings: StationKeeping, length: float) -> np.ndarray:
+    """Return the yaw stiffness (6, 6) of the legs that join lines to the hull.
+
+    Both legs stay taut and turn with the hull, so that a line pulls where they meet, H r (1 + r/s)
+    with r its distance from the tower axis and s the span of the line.
+
+    Parameters
+    ----------
+    length : float
+        Of the legs [m].
+
+    Returns
+    -------
+    (6, 6) array
+        [N m/rad]
+    """
+    out = np.zeros((6, 6))
+    if not length:
+        return out
+    anchor, fairlead = (np.hypot(*moorings.ends(kind)[:, :2].T) for kind in ("fixed", "vessel"))
+    pull = mooring_state(moorings.mooring, np.zeros(6)).fairlead_horizontal
+    pull = pull.reshape(len(anchor), -1)[:, -1]
+
+    def yaw(radius: np.ndarray) -> float:
+        return float(np.sum(pull * radius * (1 + radius / (anchor - radius))))
+
+    out[5, 5] = yaw(fairlead + length) - yaw(fairlead)
+    return out

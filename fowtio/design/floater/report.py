@@ -1,0 +1,99 @@
+"""The output of `fowtio init` for hull files."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.atomic import copy_path
+from fowtio.design.floater.from_hull import NewStudy
+from fowtio.design.floater.turbine import TURBINES
+from fowtio.errors import FowtioError
+from fowtio.report.document import Bullets, Document, Rows, Verbatim
+from fowtio.resources import template_folder
+from model.sizing.cost import total_cost
+
+FAMILIES = ("spar", "semi", "semi_pontoons", "barge", "tlp")
+
+
+def write_examples(folder: Path) -> list[Path]:
+    """Write a commented hull file of every family.
+
+    Raises
+    ------
+    FowtioError
+        When one of them exists.
+    """
+    files = [folder / f"{family}.toml" for family in FAMILIES]
+    if present := [str(file) for file in files if file.exists()]:
+        raise FowtioError(f"{', '.join(present)} exists already; name another folder")
+    for file in files:
+        copy_path(template_folder("hulls") / file.name, file)
+    return files
+
+
+def new_document(new: NewStudy) -> Document:
+    """Return the masses, stability, moorings and cost of a new study."""
+    quantities = _quantities(new)
+    rows = Rows("", [(label, f"{value:.5g} {unit}") for _, label, value, unit in quantities])
+    costs = {item.name: item.cost for item in new.account} | {"Total": total_cost(new.account)}
+    cost_rows = [(name, f"{cost / 1e6:.3f} M€") for name, cost in costs.items()]
+    return Document(
+        title=f"{TURBINES[new.turbine.name][1]} on {new.hull.title}, {new.hull.bem['depth']:g} m",
+        summary=[rows, Rows("Cost at the default prices", cost_rows), Bullets("Notes", new.notes)],
+        closing=[Verbatim(f"{new.study}\nnext: fowtio run {new.study}")],
+        data={
+            "study": new.study,
+            **{key: value for key, _, value, _ in quantities},
+            "cost": costs,
+            "units": {key: unit for key, _, _, unit in quantities} | {"cost": "EUR"},
+        },
+    )
+
+
+def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
+    """Return key, label, value and unit of the quantities of a new study."""
+    p, m = new.platform, new.moorings
+    anchors, main = m.ends("fixed"), m.sections[-1 if m.kind != "taut" else 1]
+    lines = {
+        "chain": "chain (R4, studless)",
+        "wire": "wire (spiral strand)",
+        "tendon": "tendons (spiral strand)",
+        "taut": "polyester rope, taut",
+        "semi_taut": "polyester rope, semi-taut",
+    }[m.kind]
+    chain = [
+        ("chain_diameter", "chain (R4, studless)", m.sections[0].diameter * 1e3, "mm"),
+        (
+            "chain_length",
+            "chain length per leg",
+            sum(s.length for s in m.sections) - main.length,
+            "m",
+        ),
+    ]
+    rows = (
+        ("displaced_volume", "displaced volume", p.hull.volume, "m3"),
+        ("steel_mass", "steel mass", p.hull.steel_mass / 1e3, "t"),
+        ("ballast_mass", "ballast mass", p.ballast_mass / 1e3, "t"),
+        ("ballast_level", "ballast level", p.ballast_level, "m"),
+        ("platform_mass", "platform mass", p.body.mass / 1e3, "t"),
+        ("centre_of_mass", "platform centre of mass", p.body.centre[2], "m"),
+        ("pitch_inertia", "platform pitch inertia", p.body.inertia[1, 1], "kg m2"),
+        ("yaw_inertia", "platform yaw inertia", p.body.inertia[2, 2], "kg m2"),
+        ("metacentric_height", "metacentric height with the turbine", p.metacentric_height, "m"),
+        ("thrust", "maximum thrust", new.turbine.thrust / 1e3, "kN"),
+        ("heel", "heel at maximum thrust", np.degrees(new.heel), "deg"),
+        ("load", "design load (thrust, current, drift)", new.load / 1e3, "kN"),
+        ("lines", "number of lines", len(anchors), ""),
+        ("line_diameter", lines, main.diameter * 1e3, "mm"),
+        ("line_length", "line length", main.length, "m"),
+        *(chain if len(m.sections) > 1 else ()),
+        ("anchor_radius", "anchor radius", np.hypot(*anchors[0, :2]), "m"),
+        ("legs", "length of the bridle legs", new.legs, "m"),
+        ("steady_tension", "maximum steady tension", m.steady_tension / 1e3, "kN"),
+        ("breaking_load", "minimum breaking load", m.breaking_load / 1e3, "kN"),
+        ("offset", "mean offset at the design load", m.offset, "m"),
+        ("mooring_pull", "vertical mooring load", p.mooring_pull / 1e3, "kN"),
+    )
+    return [(key, label, float(value), unit) for key, label, value, unit in rows]

@@ -1,0 +1,204 @@
+"""The bundled turbines: structure, mass and thrust; matrices of the DTU 10 MW turbine."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from functools import cached_property, lru_cache
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import ModelError
+from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
+from fowtio.formats.openfast.discon import Discon, read_discon
+from fowtio.formats.openfast.rotor_table import read_rotor_table
+from fowtio.formats.turbine_table import read_turbine_table
+from fowtio.resources import case_folder
+from model.sizing.floater import MooredHull, TurbineMass, float_hull
+from model.sizing.hull import Hull
+from model.sizing.lines import LineType, spread_mooring
+from model.turbine.aero.performance import (
+    OperatingSchedule,
+    RotorPerformance,
+    operating_schedule,
+    operating_turbine,
+    rotor_derivatives,
+    rotor_performance,
+)
+from model.turbine.linearisation.table import TurbineTable, turbine_at
+from model.turbine.structure.matrices import rotor_nacelle
+from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
+
+_AIR_DENSITY = 1.225  # kg/m³
+MATRICES = "turbine.json"
+TURBINES = {
+    "nrel5mw": ("oc4_deepcwind", "NREL 5 MW"),
+    "dtu10mw": ("dtu10mw", "DTU 10 MW"),
+    "iea15mw": ("iea15mw", "IEA 15 MW"),
+    "iea22mw": ("iea22mw", "IEA 22 MW"),
+}
+"""Folder of the reference data, and name, of each turbine."""
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Turbine:
+    """A turbine that comes with fowtio.
+
+    Attributes
+    ----------
+    name : str
+        A key of TURBINES.
+    mass : TurbineMass
+        Of tower, nacelle and rotor.
+    schedule : OperatingSchedule
+        Steady operation from 6 to 25 m/s, with the controller's peak shaving.
+    efficiency : float
+        Electrical over aerodynamic power.
+    """
+
+    name: str
+    structure: TurbineStructure
+    mass: TurbineMass
+    schedule: OperatingSchedule
+    efficiency: float
+    rotor: RotorPerformance
+
+    @property
+    def thrust(self) -> float:
+        """Maximum thrust [N]."""
+        return float(self.schedule.thrust.max())
+
+    @property
+    def rated_wind(self) -> float:
+        """Wind speed of the maximum thrust [m/s]."""
+        return float(self.schedule.wind_speed[np.argmax(self.schedule.thrust)])
+
+    @cached_property
+    def in_wind(self) -> list[TurbineMatrices]:
+        """The turbine in steady operation, without its tower's bending, at winds 1 m/s apart."""
+        s = self.schedule
+        points = zip(*(a[::10] for a in (s.wind_speed, s.rotor_speed, s.pitch)), strict=True)
+        return [
+            operating_turbine(self.structure, (), rotor_derivatives(self.rotor, *map(float, point)))
+            for point in points
+        ]
+
+
+@lru_cache
+def read_turbine(name: str) -> Turbine:
+    """Return a turbine that comes with fowtio.
+
+    Raises
+    ------
+    ModelError
+        For another name.
+    """
+    if name not in TURBINES:
+        raise ModelError(f"no turbine {name!r}; there are {', '.join(TURBINES)}")
+    folder = case_folder(TURBINES[name][0]) / "input"
+    structure = read_elastodyn(folder / "ElastoDyn.dat").structure
+    tower, top = structure.tower, rotor_nacelle(structure)
+    height = tower.base_height + tower.station * tower.length
+    tower_mass = np.trapezoid(tower.mass_density, height)
+    moment = np.trapezoid(tower.mass_density * height, height)
+    mass = float(top.mass + tower_mass)
+    centre = (moment + top.mass * (tower.top_height + top.centre[2])) / mass
+    discon = read_discon(folder / "DISCON.IN")
+    assert discon.performance_file is not None  # true of the bundled controllers
+    table = read_rotor_table(discon.performance_file)
+    rotor = rotor_performance(table, structure.rotor.diameter / 2, _AIR_DENSITY)
+    return Turbine(
+        name=name,
+        structure=structure,
+        mass=TurbineMass(
+            mass=mass, height=float(centre), forward=float(top.mass * top.centre[0] / mass)
+        ),
+        schedule=_schedule(discon, rotor),
+        efficiency=discon.controller.torque.efficiency,
+        rotor=rotor,
+    )
+
+
+def _schedule(discon: Discon, rotor: RotorPerformance) -> OperatingSchedule:
+    """Return the steady operation of a controller and its rotor."""
+    torque, pitch = discon.controller.torque, discon.controller.pitch
+    assert pitch is not None
+    schedule = operating_schedule(
+        rotor,
+        np.arange(6.0, 25.01, 0.1),
+        rated_power=torque.rated_power / torque.efficiency,
+        rated_speed=torque.rated_speed,
+        minimum_speed=torque.minimum_speed,
+        fine_pitch=pitch.fine,
+    )
+    if not len(pitch.minimum_wind):
+        return schedule
+    wind, ratio = schedule.wind_speed, schedule.rotor_speed * rotor.radius / schedule.wind_speed
+    minimum = np.interp(wind, pitch.minimum_wind, pitch.minimum_pitch)
+    shaved = np.maximum(schedule.pitch, minimum)
+    force = rotor.pressure_area * wind**2
+    return replace(
+        schedule,
+        pitch=shaved,
+        power=force * wind * ratio * rotor.torque_spline.ev(ratio, shaved),
+        thrust=force * rotor.thrust_spline.ev(ratio, shaved),
+    )
+
+
+def turbine_folder() -> Path:
+    """Return the folder of the 10 MW turbine's data."""
+    return case_folder("dtu10mw")
+
+
+@lru_cache(maxsize=1)
+def _table() -> TurbineTable:
+    """Return the matrices of the DTU 10 MW turbine at all its operating points."""
+    return read_turbine_table(turbine_folder() / MATRICES)
+
+
+@lru_cache
+def ten_megawatt(wind_speed: float = 0.0) -> TurbineMatrices:
+    """Return the DTU 10 MW turbine at a wind speed, with rigid blades and constant rotor speed.
+
+    Between operating points, one for every whole m/s, matrices are interpolated linearly. Between
+    11 and 12 m/s, about rated, the blades start to pitch and the turbine changes most.
+
+    Parameters
+    ----------
+    wind_speed : float
+        At hub height [m/s]: 0 (parked) or 4 to 25.
+
+    Raises
+    ------
+    ModelError
+        For another wind speed.
+    """
+    try:
+        return turbine_at(_table(), wind_speed)
+    except ValueError as error:
+        raise ModelError(str(error)) from None
+
+
+def turbine_mass(turbine: TurbineMatrices) -> TurbineMass:
+    """Return the mass of a turbine and its centre, from the mass matrix."""
+    mass = float(turbine.mass[0, 0])
+    return TurbineMass(mass=mass, height=float(turbine.mass[0, 4] / mass))
+
+
+def ten_megawatt_floater(
+    hull: Hull, anchor_radius: float, length: float, *, line: LineType, depth: float, **water: float
+) -> MooredHull:
+    """Return a hull on a `spread_mooring` under the DTU 10 MW turbine.
+
+    Raises
+    ------
+    ModelError
+        If the hull cannot float upright or the lines do not reach their anchors.
+    """
+    try:
+        mooring = spread_mooring(
+            hull.fairleads, anchor_radius, length, line=line, depth=depth, **water
+        )
+        return float_hull(hull, turbine_mass(ten_megawatt(0.0)), mooring)
+    except ValueError as error:
+        raise ModelError(str(error)) from None

@@ -1,0 +1,206 @@
+"""Archive of evaluated designs, saved after every generation so that a search can resume."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import numpy as np
+import xarray as xr
+
+from fowtio.errors import ModelError
+from fowtio.formats.netcdf import write_dataset
+from model.sizing.quantities import Constraint, Evaluation
+from model.sizing.space import DesignSpace
+
+
+@dataclass(eq=False, kw_only=True)
+class Archive:
+    """The N designs that a stage has evaluated; see also `Evaluation`.
+
+    Attributes
+    ----------
+    digest : str
+        Of everything on which the results depend. A file with another digest is refused.
+    path : Path or None
+        History file.
+    part : int or None
+        Number of designs after which it is written; None for once per generation.
+    indices, designs : (N, v) and (N, d) array
+        Grid indices and dimensions.
+    generations : list of array
+        Rows of the members of each generation.
+    visited : set of int
+        Rows requested in this run, including those read from the file.
+    """
+
+    space: DesignSpace
+    names: tuple[str, ...]
+    evaluate: Callable[[np.ndarray], Evaluation]
+    digest: str = ""
+    path: Path | None = None
+    part: int | None = None
+    indices: np.ndarray = field(init=False)
+    designs: np.ndarray = field(init=False)
+    values: np.ndarray = field(init=False)
+    violation: np.ndarray = field(init=False)
+    reason: list[str] = field(default_factory=list)
+    generations: list[np.ndarray] = field(default_factory=list)
+    known: dict[bytes, int] = field(default_factory=dict)
+    evaluated: int = 0
+    visited: set[int] = field(default_factory=set)
+
+    def __post_init__(self):
+        v, k = len(self.space.variables), len(self.names)
+        self.indices, self.designs = (
+            np.zeros((0, v), dtype=int),
+            np.zeros((0, len(self.space.names))),
+        )
+        self.values, self.violation = np.zeros((0, k)), np.zeros(0)
+        if self.path is not None and self.path.is_file():
+            self._load(self.path)
+
+    def rows(self, indices) -> np.ndarray:
+        """Return the rows (N) of designs at indices (N, v), evaluating new ones."""
+        indices = np.asarray(indices, dtype=int)
+        keys = [p.tobytes() for p in indices]
+        new = list(dict.fromkeys(k for k in keys if k not in self.known))
+        if new:
+            at = np.array([np.frombuffer(k, dtype=indices.dtype) for k in new])
+            for k in range(0, len(at), self.part or len(at)):
+                part = at[k : k + (self.part or len(at))]
+                designs = self.space.designs(part)
+                self._add(part, designs, self.evaluate(designs))
+                if self.part:
+                    self.save()
+            self.evaluated += len(new)
+        found = np.array([self.known[k] for k in keys])
+        self.visited.update(found.tolist())
+        return found
+
+    def close_generation(self, rows) -> None:
+        """Note the members of a generation and write the archive."""
+        self.generations.append(np.asarray(rows))
+        self.save()
+
+    def value(self, name: str, rows=slice(None)) -> np.ndarray:
+        """Return a quantity of rows."""
+        return self.values[rows, self.names.index(name)]
+
+    @property
+    def feasible(self) -> np.ndarray:
+        """Whether each design (N) keeps all constraints."""
+        return self.violation == 0
+
+    def evaluation(self, rows: np.ndarray) -> Evaluation:
+        """Return the evaluation of rows."""
+        return Evaluation(
+            names=self.names,
+            values=self.values[rows],
+            violation=self.violation[rows],
+            reason=tuple(self.reason[k] for k in rows),
+        )
+
+    def best(self, name: str, rows=None) -> int | None:
+        """Return the row of the feasible design that minimises a quantity, or None."""
+        rows = np.arange(len(self.violation)) if rows is None else np.asarray(rows)
+        rows = rows[self.feasible[rows]]
+        return int(rows[np.argmin(self.value(name, rows))]) if len(rows) else None
+
+    def _add(self, indices, designs, found: Evaluation) -> None:
+        for k, index in enumerate(indices):
+            self.known[index.tobytes()] = len(self.violation) + k
+        columns = [found.names.index(n) for n in self.names]
+        self.indices, self.designs = (
+            np.concatenate([self.indices, indices]),
+            np.concatenate([self.designs, designs]),
+        )
+        self.values = np.concatenate([self.values, found.values[:, columns]])
+        self.violation = np.concatenate([self.violation, found.violation])
+        self.reason += found.reason
+
+    def save(self) -> None:
+        """Write the archive to its file, whole or not at all."""
+        if self.path is None:
+            return
+        members = (
+            np.concatenate(
+                [np.stack([np.full(len(g), k), g], axis=1) for k, g in enumerate(self.generations)]
+            )
+            if self.generations
+            else np.zeros((0, 2), int)
+        )
+        data = xr.Dataset(
+            {
+                "place": (("design", "variable"), self.indices),
+                "dimension": (("design", "name_of_dimension"), self.designs),
+                "value": (("design", "quantity"), self.values),
+                "violation": ("design", self.violation),
+                "reason": (
+                    "design",
+                    np.array(self.reason, dtype=str) if self.reason else np.zeros(0, dtype="U1"),
+                ),
+                "member": (("entry", "generation_and_design"), members),
+            },
+            coords={
+                "variable": [v.name for v in self.space.variables],
+                "name_of_dimension": list(self.space.names),
+                "quantity": list(self.names),
+            },
+            attrs={"title": "designs evaluated by fowtio optimise", "digest": self.digest},
+        )
+        try:
+            write_dataset(self.path, data)
+        except OSError as error:
+            raise ModelError(
+                f"{self.path}: the history cannot be written ({error.strerror or error}); what was"
+                " written before is intact"
+            ) from None
+
+    def _load(self, path: Path) -> None:
+        try:
+            with xr.open_dataset(path, engine="h5netcdf") as data:
+                data = data.load()
+        except (OSError, ValueError) as error:
+            raise ModelError(
+                f"{path}: not a readable history ({error}); remove it or give another folder"
+            ) from None
+        if data.attrs.get("digest") != self.digest or tuple(data["quantity"].values) != self.names:
+            raise ModelError(
+                f"{path}: the history belongs to another study or version (its file, cost"
+                " file, coefficients or fowtio changed); give another folder with -o, or --fresh"
+                " to start again"
+            )
+        found = Evaluation(
+            names=self.names,
+            values=data["value"].values,
+            violation=data["violation"].values,
+            reason=tuple(str(r) for r in data["reason"].values),
+        )
+        self._add(data["place"].values.astype(int), data["dimension"].values, found)
+
+
+def failed_constraints(
+    archive: Archive, constraints: Sequence[Constraint] = ()
+) -> list[tuple[str, int]]:
+    """Count the designs by their first failure, most frequent first; constraints show limits."""
+    bounds = {
+        (c.quantity, f"{c.relation} {c.limit:.4g}"): f"{c.quantity} {c.relation} {c.limit:.4g}"
+        for c in constraints
+    }
+    counts: dict[str, int] = {}
+    for text in archive.reason:
+        if text:
+            quantity, bound = (
+                text.split(" ")[0],
+                " ".join(text.partition(" is not ")[2].split(" ")[:2]),
+            )
+            key = (
+                bounds.get((quantity, bound), quantity)
+                if bound
+                else re.sub(r"-?\d[\d.e+-]*", "..", text)
+            )
+            counts[key] = counts.get(key, 0) + 1
+    return sorted(counts.items(), key=lambda kv: -kv[1])

@@ -1,0 +1,242 @@
+"""One design: its floater as a `Model` in memory, the results of `analyse`, cost and fatigue."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field, fields, replace
+from functools import cached_property
+
+import numpy as np
+
+from fowtio.analysis.analyse import analyse
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.variants import analyse_designs, can_batch
+from fowtio.design.floater.deck_writer import DeckPlan
+from fowtio.design.floater.model import model_of
+from fowtio.design.floater.turbine import read_turbine
+from fowtio.errors import FowtioError
+from fowtio.lifetime.fatigue.results import FatigueSettings
+from fowtio.lifetime.fatigue.study import tower_fatigue, tower_section
+from fowtio.lifetime.load_table import LoadTable
+from fowtio.lifetime.moorings.line_loads import mooring_loads
+from fowtio.study.optimisation import OptimisationStudy
+from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
+from model.describe import brief_repr
+from model.dynamics.settings import Settings
+from model.frequencies import resonance_peak
+from model.hydro.coefficients import HydroCoefficients
+from model.loads.channels import MOTION_CHANNELS
+from model.loads.resultants import HEEL
+from model.loads.statistics import Statistics, stack
+from model.mooring.system import MooringState, mooring_state
+from model.sizing.cost import CostItem, floater_cost, total_cost
+from model.sizing.energy import PowerCurve, levelised_cost, yearly_energy
+from model.sizing.floater import MooredHull
+from model.sizing.quantities import quantity_value
+from model.sizing.station_keeping import LineSection
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Foundation:
+    """The floater of a design.
+
+    Attributes
+    ----------
+    line_kind : {"chain", "wire", "tendon", "taut", "semi_taut"}
+    sections : tuple of LineSection
+        Of one leg, from the anchor to the fairlead.
+    plan : callable
+        Computes the hydrodynamic coefficients, which a design that fails at rest does not need.
+    """
+
+    floater: MooredHull
+    line_kind: str
+    sections: tuple[LineSection, ...]
+    plan: Callable[[], DeckPlan]
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Design:
+    """A design whose load cases are analysed on first use.
+
+    It implements `model.sizing.quantities.AnalysedDesign`, which gives the units.
+
+    Attributes
+    ----------
+    dimensions : dict
+        In the units of the optimisation file.
+    template : Model
+        Supplies the turbine and the physical options.
+    results : dict
+        By the name of the load case.
+    """
+
+    study: OptimisationStudy
+    dimensions: dict[str, float]
+    foundation: Foundation
+    template: Model
+    settings: Settings
+    results: dict[str, LoadCaseResult] = field(default_factory=dict, init=False)
+    mean_moorings: dict[str, MooringState] = field(default_factory=dict, init=False)
+
+    __repr__ = brief_repr
+
+    @property
+    def floater(self) -> MooredHull:
+        """Hull, ballast and moorings."""
+        return self.foundation.floater
+
+    @property
+    def sections(self) -> tuple[LineSection, ...]:
+        """The section that each mooring line is."""
+        return self.foundation.sections * len(self.floater.hull.fairleads)
+
+    @cached_property
+    def model(self) -> Model:
+        """The model that `build` would read from the exported study."""
+        plan = self.foundation.plan()
+        member_drift = self.study.options["wave_drift"] == "members"
+        omega = 2 * np.pi * np.array(self.settings.frequencies)
+        if np.array_equal(plan.hydro.omega, omega) and not member_drift:
+            values = {f.name: getattr(plan.hydro, f.name) for f in fields(plan.hydro) if f.init}
+            plan = replace(plan, hydro=_OnGrid(**values))
+        return model_of(
+            plan,
+            self.template,
+            dynamic_lines=self.study.line_dynamics,
+            member_drift=member_drift,
+            air_gap_points=self.floater.hull.deck_points,
+        )
+
+    def analyse(self, cases: Sequence[LoadCase]) -> list[LoadCaseResult]:
+        """Return the results of load cases of the study; see `fowtio.analyse` for the errors."""
+        if new := [case for case in cases if case.name not in self.results]:
+            self.results.update((r.case.name, r) for r in analyse(self.model, new, self.settings))
+        return [self.results[case.name] for case in cases]
+
+    def result(self, case: str) -> LoadCaseResult:
+        """Return the result of a load case by its name."""
+        return self.analyse([self.study.cases[case]])[0]
+
+    def value(self, quantity: str) -> float:
+        """Return "quantity" or "quantity:case" in the unit of the reports."""
+        return quantity_value(self, quantity)
+
+    def statistics(self, case: str) -> Statistics:
+        """Return the statistics of all channels and resultants."""
+        return self.result(case).all_statistics
+
+    def mean_offset(self, case: str) -> np.ndarray:
+        """Return the means (6,) of the platform motions."""
+        found = self.statistics(case)
+        return found.mean[[found.index(MOTION_CHANNELS[dof][0]) for dof in PLATFORM_DOFS]]
+
+    def moorings(self, case: str) -> MooringState:
+        """Return the mooring lines at the mean offset of a load case, or at rest for ""."""
+        if case and case not in self.mean_moorings:
+            self.mean_moorings[case] = mooring_state(self.floater.mooring, self.mean_offset(case))
+        return self.mean_moorings[case] if case else self.floater.at_rest
+
+    def rope_clearance(self, case: str) -> float:
+        """Return the smallest height of a rope above the seabed, or the depth without ropes."""
+        ropes = [k for k, section in enumerate(self.sections) if section.kind == "polyester"]
+        if not ropes:
+            return self.floater.mooring.depth
+        result = self.result(case)
+        found = mooring_loads(replace(result, case=replace(result.case, hours=0, safety=1)), ropes)
+        assert found.extremes is not None
+        return float(found.extremes.clearance[ropes].min())
+
+    def natural_frequency(self, case: str, dof: str) -> float:
+        """Return the natural frequency of a mode, NaN if nothing restores the motion."""
+        modes = self.result(case).point.modes
+        return dict(zip(modes.names, modes.frequency, strict=True)).get(dof, np.nan)
+
+    def rao_peak(self, case: str, dof: str) -> float:
+        """Return the resonance peak of the RAO at the wave heading with the most energy."""
+        result, natural = self.result(case), np.array([self.natural_frequency(case, dof)])
+        response = result.response
+        heading = response.excitation.wave_spectrum.sum(axis=-1).argmax()
+        rao = np.abs(response.to_wave[heading, :, response.dofs.index(dof)])
+        return float(resonance_peak(result.omega, rao[None], natural)[0][0])
+
+    @cached_property
+    def account(self) -> tuple[CostItem, ...]:
+        """Cost items of hull, lines and anchors. Tendons and taut legs have suction piles."""
+        file = self.study.cost
+        return floater_cost(
+            self.floater,
+            self.foundation.sections,
+            self.foundation.line_kind,
+            self.moorings(self.study.cost_case),
+            anchor=file.anchor,
+            soil=file.soil,
+            safety=file.safety,
+            prices=file.prices,
+            layout=file.layout,
+        )
+
+    @cached_property
+    def loads(self) -> LoadTable:
+        """Statistics of the load cases that have a Fraction of the time."""
+        cases = self.study.fatigue_cases
+        found = stack([result.all_statistics for result in self.analyse(cases)])
+        return LoadTable(model=self.model, settings=self.settings, cases=cases, statistics=found)
+
+    def lifetime_dels(self) -> dict[str, float]:
+        """Return the DELs at 1 Hz that cause the damage of a year, by channel."""
+        found, damage = self.loads.statistics, self.loads.relative_damage.sum(axis=0)
+        dels = (damage / HOURS_PER_YEAR) ** (1 / found.exponent)
+        return dict(zip(found.names, dels, strict=True))
+
+    def damage(self) -> float:
+        """Return the fatigue damage at the worst point of the tower base, as `loads` does."""
+        return float(tower_fatigue(self.loads, fatigue_settings(self.study)).damage.total.max())
+
+    def energy_cost(self) -> float:
+        """Return the levelised cost of energy, with the power curve of steady operation."""
+        turbine, loads = read_turbine(self.study.turbine), self.loads
+        power = turbine.efficiency * turbine.schedule.power
+        energy = yearly_energy(
+            PowerCurve(wind_speed=turbine.schedule.wind_speed, power=power),
+            [case.wind_speed for case in loads.cases],
+            loads.probability * [case.parked is None for case in loads.cases],
+            loads.statistics.mean[:, loads.statistics.index(HEEL)],
+        )
+        cost, study = total_cost(self.account), self.study
+        return float(levelised_cost(cost, energy, study.cost.finance, study.years))
+
+
+class _OnGrid(HydroCoefficients):
+    """Coefficients that are given at the frequencies of the solver and need no refinement."""
+
+    @property
+    def refined(self) -> HydroCoefficients:
+        return self
+
+
+def analyse_together(designs: Sequence[Design], case: LoadCase) -> None:
+    """Analyse designs as one batch where possible. The others are analysed on first use."""
+    new = [design for design in designs if case.name not in design.results]
+    if len(new) < 2 or not can_batch(new[0].template, case, new[0].settings):
+        return
+    try:
+        results = analyse_designs([design.model for design in new], case, new[0].settings)
+    except (ValueError, FowtioError):  # bisection isolates the designs without a solution
+        analyse_together(new[::2], case)
+        analyse_together(new[1::2], case)
+        return
+    for design, result in zip(new, results, strict=True):
+        design.results[case.name] = result
+
+
+def fatigue_settings(study: OptimisationStudy) -> FatigueSettings:
+    """Return the S-N curve, design life and tower section of a study; raise ModelError."""
+    return FatigueSettings(
+        detail=study.detail,
+        environment=study.environment,
+        years=study.years,
+        section=study.section and tower_section(*study.section),
+    )

@@ -1,0 +1,220 @@
+"""The designs of an optimisation study: from dimensions to a `Design`, and to a study on disk."""
+
+from __future__ import annotations
+
+import hashlib
+from abc import ABC, abstractmethod
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any, ClassVar
+
+import numpy as np
+
+from fowtio import __version__
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.atomic import atomic_folder, safe_name, write_file
+from fowtio.design.bem.sources import HEADINGS
+from fowtio.design.floater.deck_writer import DeckPlan, write_deck
+from fowtio.design.optimisation.design import Design, Foundation, fatigue_settings
+from fowtio.errors import ModelError
+from fowtio.lifetime.fatigue.study import FatigueStudy
+from fowtio.study.building.model import build
+from fowtio.study.load_cases import load_case_row
+from fowtio.study.optimisation import SEARCH_SETTINGS, OptimisationStudy
+from fowtio.study.study_file import load
+from model.dynamics.excitation import wave_headings
+from model.dynamics.settings import Settings
+from model.sizing.hull import Hull
+from model.sizing.space import DesignSpace, DesignVariable
+from model.values import fingerprint
+
+
+@dataclass(frozen=True, kw_only=True)
+class SearchEffort:
+    """How many designs a search evaluates, and in which portions.
+
+    Attributes
+    ----------
+    chunk : int
+        Designs in one task. It is constant, so results do not depend on the number of processes.
+    saved_after : int or None
+        Designs after which the history is saved; None for once per generation.
+    changed : int
+        Variables in which a neighbour of the local search differs.
+    steps : int
+        Grid steps of the sensitivity study to either side of the optimum.
+    keeps_sensitivity : bool
+        Whether the designs of the sensitivity study are kept in the history.
+    starts_at_reference : bool
+        Whether the search starts from the reference design.
+    """
+
+    chunk: int
+    saved_after: int | None
+    changed: int
+    steps: int
+    keeps_sensitivity: bool
+    starts_at_reference: bool
+
+
+@dataclass(frozen=True, eq=False)
+class DesignModel(ABC):
+    """Makes the designs of a study; see `designs_of`. It can be sent to other processes.
+
+    A subclass says how dimensions become a `Foundation`. From there on, all designs are the same.
+
+    Attributes
+    ----------
+    effort : SearchEffort
+        Suits the time that one design takes.
+    """
+
+    effort: ClassVar[SearchEffort]
+    study: OptimisationStudy
+
+    def __post_init__(self) -> None:
+        try:
+            fatigue_settings(self.study)
+        except ModelError as error:
+            raise ModelError(f"{self.study.path}: {error}") from None
+
+    @property
+    @abstractmethod
+    def names(self) -> tuple[str, ...]:
+        """The d dimensions of a design."""
+
+    @cached_property
+    def settings(self) -> Settings:
+        """Numerical settings of every analysis, and of the exported studies."""
+        return replace(self.study.settings, frequencies=())
+
+    @cached_property
+    def template(self) -> Model:
+        """Turbine and physical options, read from the exported study of the reference."""
+        with TemporaryDirectory(prefix="fowtio_") as folder:
+            study = self._write(self._reference[1].plan(), Path(folder), ())
+            return replace(build(load(study)), source=None)
+
+    @property
+    def digest(self) -> str:
+        """Digest of everything on which the quantities of a design depend."""
+        study, template = self.study, self.template
+        inputs = fingerprint(
+            __version__,
+            self._hull_inputs(),
+            (template.structure, template.options, self.settings, fatigue_settings(study)),
+            [replace(case, line=0) for case in study.cases.values()],
+            replace(study.cost, path=Path(), title="", designs=()),
+            (self.names, study.cost_case, study.options, study.line_dynamics, study.reference),
+        )
+        return hashlib.sha256(repr(inputs).encode()).hexdigest()[:16]
+
+    def design(self, dimensions: np.ndarray) -> Design:
+        """Return the design of dimensions (d,); raise FowtioError if it cannot be built."""
+        return self._design(dimensions, self._foundation(dimensions, self._headings))
+
+    def reference(self) -> Design:
+        """Return the design with which the optima are compared."""
+        return self._design(*self._reference)
+
+    def space(self, name: str) -> DesignSpace:
+        """Return a space of the study. Dimensions that it does not vary follow the reference."""
+        variables = self.study.spaces[name]
+        return DesignSpace(variables=variables, fixed=self._fixed(variables), names=self.names)
+
+    def export(self, name: str, dimensions: np.ndarray, folder: Path) -> Path:
+        """Write a design as hull file, deck and study with the load cases; return the study."""
+        name = safe_name(name)
+        foundation = self._foundation(dimensions, np.union1d(HEADINGS[::3], self._headings))
+        hull = foundation.floater.hull
+        title = f"{name}, found by fowtio optimise"
+        options = {"air_gap_points": tuple(map(tuple, hull.deck_points))}
+        plan = replace(foundation.plan(), name=name, title=title, options=options)
+        with atomic_folder(folder) as temporary:
+            written = self._write(plan, temporary, list(self.study.cases.values()))
+            # This replaces the copy of the original hull file, if the plan names one.
+            write_file(temporary / "hull.toml", self._hull_text(dimensions, hull, title))
+        return folder / written.name
+
+    def site_loads(self, design: Design) -> FatigueStudy | None:
+        """Return the result of `fowtio loads` at the site, if the designs are verified by it."""
+        return None
+
+    def line_slack(self, designs: np.ndarray) -> np.ndarray:
+        """Return the line length over the straight distance; NaN if it is not a dimension."""
+        return np.full(len(designs), np.nan)
+
+    @abstractmethod
+    def _foundation(self, dimensions: np.ndarray, headings: np.ndarray) -> Foundation:
+        """Return the floater of dimensions (d,), for waves of these headings [rad]."""
+
+    @property
+    @abstractmethod
+    def _reference(self) -> tuple[np.ndarray, Foundation]:
+        """Dimensions (d,) and floater of the reference design."""
+
+    @abstractmethod
+    def _hull_inputs(self) -> tuple:
+        """Return the inputs of `_foundation` that are not part of the study, for the `digest`."""
+
+    @abstractmethod
+    def _hull_text(self, dimensions: np.ndarray, hull: Hull, title: str) -> str:
+        """Return the hull file of a design."""
+
+    def _named(self, dimensions: np.ndarray) -> dict[str, float]:
+        return dict(zip(self.names, map(float, dimensions), strict=True))
+
+    def _fixed(self, variables: Sequence[DesignVariable]) -> dict[str, float]:
+        """Return the dimensions of the reference that are not among the variables."""
+        varied = {variable.name for variable in variables}
+        reference = self._named(self._reference[0])
+        return {name: value for name, value in reference.items() if name not in varied}
+
+    def _design(self, dimensions: np.ndarray, foundation: Foundation) -> Design:
+        return Design(
+            study=self.study,
+            dimensions=self._named(dimensions),
+            foundation=foundation,
+            template=self.template,
+            settings=self.settings,
+        )
+
+    @cached_property
+    def _headings(self) -> np.ndarray:
+        """The wave headings of all load cases [rad], so that none is interpolated."""
+        headings = np.concatenate([wave_headings(case.seas) for case in self.study.states])
+        return np.radians(
+            np.union1d(np.angle(np.exp(1j * headings), deg=True).round(3), [-180, 180])
+        )
+
+    def _write(self, plan: DeckPlan, folder: Path, cases: Sequence[LoadCase]) -> Path:
+        """Write a deck and a study with the options and settings of the optimisation."""
+        study = self.study
+        options: dict[str, Any] = {
+            **plan.options,
+            **study.options,
+            "drag_model": study.drag_model,
+            "line_dynamics": "dynamic" if study.line_dynamics else "deck",
+            **{value.key: getattr(self.settings, value.key) for value in SEARCH_SETTINGS},
+        }
+        if bands := [sea.band for case in cases for sea in case.seas if sea.band is not None]:
+            options["noise_low"], options["noise_high"] = bands[0]
+        return write_deck(replace(plan, cases=_rows(cases, folder), options=options), folder)
+
+
+def _rows(cases: Sequence[LoadCase], folder: Path) -> list[dict[str, Any]]:
+    """Return the rows of a study file, one per sea, and write tabulated spectra beside it."""
+    rows: list[dict[str, Any]] = []
+    for case in cases:
+        for sea in case.seas:
+            row = load_case_row(replace(case, sea=sea))
+            if sea.omega is not None and sea.spectrum is not None:
+                row["spectrum"] = f"input/spectrum{len(rows) + 1}.txt"
+                pairs = zip(sea.omega / (2 * np.pi), 2 * np.pi * sea.spectrum, strict=True)
+                write_file(folder / row["spectrum"], "".join(f"{f} {s}\n" for f, s in pairs))
+            rows.append(row | {"spreading": sea.spreading, "hours": case.hours})
+    return rows

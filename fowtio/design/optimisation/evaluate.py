@@ -1,0 +1,108 @@
+"""Quantities and feasibility of many designs. An infeasible design is not analysed further."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from functools import partial
+from itertools import groupby
+
+import numpy as np
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.design.optimisation.design import Design, analyse_together
+from fowtio.design.optimisation.design_model import DesignModel
+from fowtio.errors import CaseError, FowtioError
+from fowtio.study.optimisation import OptimisationStudy
+from model.sizing.quantities import LIFE, RESPONSE, Constraint, Evaluation, level_of, split_name
+
+_IMPOSSIBLE = 1e5  # violation of a design that cannot be built or solved
+
+
+def evaluate(
+    model: DesignModel,
+    designs: np.ndarray,
+    names: Sequence[str],
+    constraints: Sequence[Constraint] = (),
+    mapper: Callable = map,
+) -> Evaluation:
+    """Return the named quantities of designs (N, d), and those of the constraints.
+
+    `mapper` applies a function to chunks of designs, possibly in other processes.
+    """
+    names = tuple(dict.fromkeys([*(c.quantity for c in constraints), *names]))
+    size = model.effort.chunk
+    chunks = [designs[k : k + size] for k in range(0, len(designs), size)]
+    task = partial(_evaluate_chunk, model, names, constraints)
+    done = mapper(task, chunks) if len(chunks) > 1 else map(task, chunks)
+    outcomes = [outcome for chunk in done for outcome in chunk]
+    return Evaluation(
+        names=names,
+        values=np.array([[o.values.get(name, np.nan) for name in names] for o in outcomes]),
+        violation=np.array([o.violation for o in outcomes]),
+        reason=tuple(o.reason for o in outcomes),
+    )
+
+
+@dataclass(eq=False)
+class _DesignOutcome:
+    """One row of an `Evaluation`."""
+
+    values: dict[str, float] = field(default_factory=dict)
+    violation: float = 0.0
+    reason: str = ""
+
+    @contextmanager
+    def recording_errors(self) -> Iterator[None]:
+        """Make the design infeasible on an error, whose first clause is the reason."""
+        try:
+            yield
+        except FowtioError as error:
+            text = str(error.problems[0] if isinstance(error, CaseError) else error)
+            self.reason = re.sub(r"^.*\.toml(, line \d+)?: ", "", text).split(";")[0]
+            self.violation = _IMPOSSIBLE
+
+    def check(self, constraints: Sequence[Constraint], weight: float) -> None:
+        """Apply the constraints whose quantities are known."""
+        known = [(c, self.values[c.quantity]) for c in constraints if c.quantity in self.values]
+        if violated := [(c, value) for c, value in known if c.excess(value) != 0]:
+            excess = np.nan_to_num([c.excess(value) for c, value in violated], nan=1.0)
+            self.violation = weight * (1 + excess.sum())
+            self.reason = Constraint.reason(*violated[0])
+
+
+def _evaluate_chunk(
+    model: DesignModel, names: Sequence[str], constraints: Sequence[Constraint], chunk: np.ndarray
+) -> list[_DesignOutcome]:
+    outcomes, feasible = [_DesignOutcome() for _ in chunk], dict[_DesignOutcome, Design]()
+    for outcome, dimensions in zip(outcomes, chunk, strict=True):
+        with outcome.recording_errors():
+            feasible[outcome] = model.design(dimensions)
+    constrained = needed_cases(model.study, [c.quantity for c in constraints])
+
+    def effort(name: str) -> tuple[int, bool]:
+        return level_of(name), any(c not in constrained for c in needed_cases(model.study, [name]))
+
+    for (level, _), group in groupby(sorted(names, key=effort), key=effort):
+        quantities = list(group)
+        cases = needed_cases(model.study, quantities)
+        for case in cases:
+            analyse_together(list(feasible.values()), case)
+        for outcome, design in feasible.items():
+            with outcome.recording_errors():
+                design.analyse(cases)
+                outcome.values |= {name: design.value(name) for name in quantities}
+                outcome.check(constraints, 10.0 ** (LIFE - level))
+        feasible = {outcome: design for outcome, design in feasible.items() if not outcome.reason}
+    return outcomes
+
+
+def needed_cases(study: OptimisationStudy, quantities: Sequence[str]) -> list[LoadCase]:
+    """Return the load cases that quantities need."""
+    named = {split_name(q)[1] or study.cost_case for q in quantities if level_of(q) == RESPONSE}
+    lifetime = any(level_of(q) == LIFE for q in quantities)
+    return [
+        case for case in study.cases.values() if case.name in named or (lifetime and case.hours)
+    ]

@@ -1,0 +1,156 @@
+"""Figures of an optimisation: search history, Pareto fronts and the hulls of the optima."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.design.optimisation.run import OptimisationResult
+from fowtio.design.optimisation.sensitivity import Findings
+from fowtio.design.optimisation.tables import dimension_label, label, said, unit
+from fowtio.report.chart import (
+    BLUE,
+    DASHED,
+    FULL,
+    GREY,
+    INK,
+    ORANGE,
+    PALE,
+    Axis,
+    Chart,
+    Curve,
+    circle,
+    line_style,
+    linear_axis,
+    paths,
+    scaled_panel,
+    single_panel,
+)
+from fowtio.report.drawing import Drawing
+from model.sizing.hull import Member
+
+_WIDTH = 440.0  # of two panels in a row [px]
+_SQUARE = np.array([[-1, -1], [1, -1], [1, 1], [-1, 1], [-1, -1]])
+
+
+def drawings(result: OptimisationResult, findings: Findings) -> Iterator[Drawing]:
+    """Yield all figures of an optimisation."""
+    for name, stage in result.stages.items():
+        if stage.stage.method != "grid":
+            yield evolution(result, name)
+        if len(stage.stage.objectives) > 1:
+            yield pareto(result, name)
+    yield hulls(findings)
+
+
+def evolution(result: OptimisationResult, name: str) -> Drawing:
+    """Return the objectives and dimensions of the best feasible design of every generation."""
+    archive = result.stages[name].archive
+    objectives = result.stages[name].stage.objectives
+    curves: dict[str, list[Curve]] = defaultdict(list)
+    for k, objective in enumerate(objectives):
+        bests = [archive.best(objective, members) for members in archive.generations]
+        generations = 1 + np.flatnonzero([row is not None for row in bests])
+        rows = [row for row in bests if row is not None]
+        histories = {_with_unit(n): archive.value(n, rows) for n in objectives}
+        for d, (dimension, length_unit) in enumerate(result.dimensions.items()):
+            histories[f"{dimension_label(dimension)} [{length_unit}]"] = archive.designs[rows, d]
+        for title, values in histories.items():
+            line = Curve(x=generations, y=values, label=f"least {said(objective)}", **line_style(k))
+            curves[title] += [line, replace(line, marker="circle", width=4)]
+    count = max(len(archive.generations), 2)
+    x = Axis(low=0.7, high=count + 0.3, step=1 + count // 6, label="Generation")
+    panels = [
+        single_panel(
+            title, drawn, x, linear_axis(np.hstack([c.y for c in drawn]), zero=False), width=_WIDTH
+        )
+        for title, drawn in curves.items()
+    ]
+    return Drawing(
+        name=f"evolution_{name}",
+        group=name,
+        title=f"Stage {name}: the search",
+        caption="Objectives and dimensions of the best feasible design of every generation.",
+        figure=Chart(panels=panels, columns=2),
+    )
+
+
+def _with_unit(name: str) -> str:
+    return f"{label(name)} [{unit(name)}]" if unit(name) else label(name)
+
+
+def pareto(result: OptimisationResult, name: str) -> Drawing:
+    """Return the Pareto front, with a panel for each further objective over the first."""
+    stage = result.stages[name]
+    archive = stage.archive
+    first, *others = stage.stage.objectives
+    panels = []
+    for objective in others:
+        points = np.stack([archive.value(first), archive.value(objective)])
+        reference = np.array([[result.reference_values.get(n, np.nan)] for n in (first, objective)])
+        groups = (
+            ("feasible designs", points[:, archive.feasible], PALE, 2.5),
+            ("Pareto front", points[:, stage.front], BLUE, 5),
+            ("picks", points[:, stage.picks], ORANGE, 8),
+            ("reference", reference, INK, 8),
+        )
+        curves = [
+            Curve(x=x, y=y, label=text, colour=colour, marker="circle", width=size)
+            for text, (x, y), colour, size in groups
+        ]
+        # Dominated designs can lie far away, so the axes span only the front and the reference.
+        extent = np.hstack([points[:, stage.front], reference])
+        x_axis = linear_axis(extent[0], zero=False, label=_with_unit(first))
+        y_axis = linear_axis(extent[1], zero=False)
+        title = _with_unit(objective)
+        panels.append(single_panel(title, curves, x_axis, y_axis, width=FULL, height=360))
+    return Drawing(
+        name=f"pareto_{name}",
+        group=name,
+        title=f"Stage {name}: Pareto front",
+        caption="Non-dominated designs (Pareto front).",
+        figure=Chart(panels=panels, columns=1),
+    )
+
+
+def hulls(findings: Findings) -> Drawing:
+    """Return the outlines of the reference and of each stage's design, in plan and side view."""
+    plans, sides = [], []
+    for k, design in enumerate(findings.designs):
+        members = design.analysed.floater.hull.members
+        from_above, from_side = zip(*map(_outlines, members), strict=True)
+        style = line_style(k - 1) if k else {"colour": GREY, "dash": DASHED}
+        plans.append(paths(from_above, label=design.label, width=1.2, **style))
+        sides.append(paths(from_side, width=1.2, **style))
+    panels = [
+        scaled_panel("Plan view, y [m]", plans, _WIDTH, _WIDTH),
+        scaled_panel("Side view, z [m]", sides, _WIDTH, _WIDTH),
+    ]
+    return Drawing(
+        name="hulls",
+        group="designs",
+        title="Hulls of the optima and of the reference design",
+        caption="Without loads. Members that are not upright are drawn as their axes. Waves and "
+        "wind are along x.",
+        figure=Chart(panels=panels, columns=2),
+    )
+
+
+def _outlines(member: Member) -> tuple[np.ndarray, np.ndarray]:
+    """Return the outlines (n, 2) of a member from above and from the side."""
+    ends = np.stack([member.start, member.end])
+    if not np.allclose(ends[0, :2], ends[1, :2]):
+        return ends[:, :2], ends[:, ::2]
+    if member.sides is None:
+        top = member.diameter if member.end_diameter is None else member.end_diameter
+        half_widths = np.array([member.diameter, top]) / 2
+        section = circle(half_widths.max())
+    else:
+        half_widths = np.full(2, member.sides[0] / 2)
+        section = _SQUARE * member.sides / 2
+    end = (_SQUARE[:, 1] > 0).astype(int)  # to which each corner belongs
+    side = np.column_stack([ends[end, 0] + _SQUARE[:, 0] * half_widths[end], ends[end, 2]])
+    return ends[0, :2] + section, side

@@ -1,0 +1,209 @@
+"""Designs of an optimisation study without a hull file."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import cached_property, partial
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.atomic import copy_path, write_file
+from fowtio.design.bem.database import database_plan, read_database
+from fowtio.design.bem.sources import (
+    DATABASE_LAYOUT,
+    HydroSource,
+    database_coefficients,
+    with_hydrostatics,
+)
+from fowtio.design.floater.deck_writer import DeckPlan, floater_plan, plain
+from fowtio.design.floater.turbine import MATRICES, ten_megawatt_floater, turbine_folder
+from fowtio.design.optimisation.design import Foundation
+from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
+from fowtio.errors import ModelError
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.hydro import deck_hydro
+from fowtio.resources import case_folder
+from model.dynamics.settings import Settings
+from model.hydro.database import HydroDatabase
+from model.sizing.families import oc4
+from model.sizing.hull import Hull
+from model.sizing.lines import length_for_stiffness, straight_distance
+from model.sizing.space import DIMENSIONS, DesignSpace
+from model.sizing.station_keeping import line_section
+
+OC4_SURGE_STIFFNESS = 7.08e4  # N/m, NREL/TP-5000-60601
+_BEM_TABLE = """
+[bem]  # without pontoons and braces, as in the coefficient database
+depth = {depth}
+frequency_low = 0.05
+frequency_high = 2.1
+frequency_count = 42
+headings = [0.0]
+panel_size = 6.0
+around = 14
+braces = false
+"""
+
+
+class ParametricDesigns(DesignModel):
+    """Semisubmersibles on the lines of the cost file, as in the source thesis.
+
+    The coefficients come from the database, and the DTU 10 MW turbine from its matrices. The
+    reference is OC4 scaled to 10 MW.
+    """
+
+    names = DIMENSIONS
+    effort = SearchEffort(
+        chunk=25,
+        saved_after=None,
+        changed=2,
+        steps=3,
+        keeps_sensitivity=False,
+        starts_at_reference=False,
+    )
+
+    @cached_property
+    def settings(self) -> Settings:
+        """Settings with one frequency grid for all designs, so that they are solved as a batch."""
+        hertz = tuple(f for b in self.study.bands for f in np.geomspace(b.low, b.high, b.count))
+        return replace(self.study.settings, frequencies=hertz)
+
+    def space(self, name: str) -> DesignSpace:
+        """Return a space of the study. Dimensions that it does not vary follow the reference.
+
+        The line length then keeps the reference's surge stiffness at rest.
+
+        Raises
+        ------
+        ModelError
+            If the coefficient database does not cover the space.
+        """
+        self._check_database(name)
+        variables = self.study.spaces[name]
+        fixed = self._fixed(variables)
+        rule = self._line_lengths if fixed.pop("line_length", None) else None
+        return DesignSpace(variables=variables, fixed=fixed, length_rule=rule, names=self.names)
+
+    def line_slack(self, designs: np.ndarray) -> np.ndarray:
+        """Return the line length over the straight distance, for semisubmersibles (N, 5)."""
+        straight = straight_distance(self._fairleads(designs), designs[:, 3], self.study.cost.depth)
+        return designs[:, 4] / straight
+
+    def _foundation(self, dimensions: np.ndarray, headings: np.ndarray) -> Foundation:
+        try:
+            hull = self.study.cost.semisubmersible(*dimensions[:3])
+        except ValueError as error:
+            raise ModelError(str(error)) from None
+        source = partial(
+            database_coefficients,
+            database=self._database,
+            layout=self._layout,
+            omega=2 * np.pi * np.array(self.settings.frequencies),
+            heading=headings,
+            **self.study.cost.water,
+        )
+        return self._moored(hull, source, *dimensions[3:])
+
+    def _moored(self, hull: Hull, source: HydroSource, radius: float, length: float) -> Foundation:
+        """Return a hull on the lines of the cost file."""
+        cost, turbine = self.study.cost, self.study.turbine
+        floater = ten_megawatt_floater(hull, radius, length, line=cost.line, **cost.water)
+        return Foundation(
+            floater=floater,
+            line_kind=cost.line_kind,
+            sections=(line_section(cost.line, cost.line_kind, length),),
+            plan=lambda: floater_plan(floater, source(hull), turbine, "design", "a design"),
+        )
+
+    @cached_property
+    def _reference(self) -> tuple[np.ndarray, Foundation]:
+        study, cost = self.study, self.study.cost
+        hull, (radius, length) = oc4(2.0, DATABASE_LAYOUT["central_diameter"]), study.reference
+        assert radius is not None  # required by `load_optimisation`
+        if length is None:
+            length = float(self._lengths(hull.fairleads, radius, OC4_SURGE_STIFFNESS))
+        # These coefficients include the braces. They are those of 200 m of water at any depth.
+        deck = read_deck(case_folder("semi_10mw") / "input" / "semi_10mw.fst")
+        hydro = replace(
+            deck_hydro(deck), depth=cost.depth, density=cost.density, gravity=cost.gravity
+        )
+        try:
+            foundation = self._moored(hull, partial(with_hydrostatics, hydro=hydro), radius, length)
+        except ModelError as error:
+            raise ModelError(f"{study.path}: the reference design: {error}") from None
+        return np.array([*(hull.dimensions[n] for n in DIMENSIONS[:3]), radius, length]), foundation
+
+    def _hull_inputs(self) -> tuple:
+        return self._database.values, self._layout
+
+    def _hull_text(self, dimensions: np.ndarray, hull: Hull, title: str) -> str:
+        sizes = (n for n in hull.dimensions if n != "columns" and not n.endswith("_wall"))
+        rows = "".join(f"{n} = {plain(hull.dimensions[n])}\n" for n in sizes)
+        return f'title = "{title}"\nkind = "semi"\n{rows}' + _BEM_TABLE.format(
+            **self.study.cost.water
+        )
+
+    def _write(self, plan: DeckPlan, folder: Path, cases: Sequence[LoadCase]) -> Path:
+        """Write the study with the matrices of the turbine and the frequencies of the search."""
+        matrices = Path("input", MATRICES)
+        copy_path(turbine_folder() / MATRICES, folder / matrices)
+        frequencies = Path("input", "frequencies.txt")
+        hertz = "\n".join(map(plain, self.settings.frequencies))
+        write_file(folder / frequencies, f"! frequencies of the search [Hz]\n{hertz}\n")
+        options = {**plan.options, "dofs": "7", "turbine": matrices, "frequencies": frequencies}
+        # A parked rotor in wind needs AeroDyn's files.
+        operating = any(case.parked for case in self.study.states)
+        return super()._write(replace(plan, options=options, operating=operating), folder, cases)
+
+    @cached_property
+    def _database(self) -> HydroDatabase:
+        return read_database(self.study.database)
+
+    @cached_property
+    def _layout(self) -> dict[str, float]:
+        plan = database_plan(self.study.database)
+        values = 3, plan.plate_ratio, plan.plate_thickness, plan.central_diameter
+        return dict(zip(DATABASE_LAYOUT, values, strict=True))
+
+    def _check_database(self, space: str) -> None:
+        cost, problems = self.study.cost, []
+        layout = {name: cost.hull.get(name, value) for name, value in DATABASE_LAYOUT.items()}
+        if cost.plate_diameter is not None or layout != self._layout:
+            expected = ", ".join(f"{name} {value:g}" for name, value in self._layout.items())
+            problems.append(
+                f"the hulls of the coefficient database have {expected}; give these as NColumns, "
+                f"PlateHeight and MainDiameter in {cost.path.name} and leave PlateDiameter at "
+                "DEFAULT, or use a HullFile"
+            )
+        variables = {v.name: v for v in self.study.spaces[space]}
+        for name in DIMENSIONS[:3]:
+            v, (low, *_, high) = variables.get(name), getattr(self._database, name)
+            if v is None:
+                problems.append(f"space {space!r} lacks {name}; give equal bounds to hold it")
+            elif v.lower < low - 1e-9 or v.upper > high + 1e-9:
+                problems.append(
+                    f"{name} from {v.lower:g} to {v.upper:g} m in space {space!r}; the coefficient "
+                    f"database has {low:g} to {high:g} m"
+                )
+        if problems:
+            raise ModelError("\n".join(f"{self.study.path}: {text}" for text in problems))
+
+    def _fairleads(self, designs: np.ndarray) -> np.ndarray:
+        """Return the fairleads (N, l, 3); those of the reference if a hull cannot be built."""
+        points = np.tile(self._reference[1].floater.hull.fairleads, (len(designs), 1, 1))
+        for k, design in enumerate(designs):
+            with suppress(ValueError):
+                points[k] = self.study.cost.semisubmersible(*design[:3]).fairleads
+        return points
+
+    def _lengths(self, fairleads: np.ndarray, radius, stiffness: float) -> np.ndarray:
+        cost = self.study.cost
+        return length_for_stiffness(fairleads, radius, stiffness, line=cost.line, **cost.water)
+
+    def _line_lengths(self, designs: np.ndarray) -> np.ndarray:
+        stiffness = self._reference[1].floater.at_rest.stiffness[0, 0]
+        return self._lengths(self._fairleads(designs), designs[:, 3], stiffness)

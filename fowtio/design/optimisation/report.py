@@ -1,0 +1,311 @@
+"""The report of an optimisation: HTML, workbook, figures, and JSON in SI units."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.alerts import ERROR, WARNING, Alert, by_severity
+from fowtio.design.optimisation import tables
+from fowtio.design.optimisation.archive import failed_constraints
+from fowtio.design.optimisation.evaluate import needed_cases
+from fowtio.design.optimisation.run import OptimisationResult, StageResult, relative_values
+from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, Shown
+from fowtio.design.optimisation.statements import assumptions, sensitivity_statement, signed
+from fowtio.design.optimisation.tables import label, percent, unit
+from fowtio.lifetime.fatigue.basis import basis_alerts
+from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Section
+from fowtio.report.drawing import Drawing
+from fowtio.report.table import Table, number
+from fowtio.results.checks import all_alerts
+from model.sizing.quantities import LIFE, QUANTITIES, Constraint, level_of, split_name
+
+_SI = {
+    "t": "kg",
+    "deg": "rad",
+    "deg/m": "rad/m",
+    "MN m": "N m",
+    "kN": "N",
+    "kN/m": "N/m",
+    "MEUR": "EUR",
+}
+_UNITS = {
+    **dict.fromkeys(("ga_gap", "relative", "margin"), "-"),
+    **dict.fromkeys(
+        ("generations", "seed", "realisations", "sampling_tolerance", "wind_grid"), "-"
+    ),
+    **dict.fromkeys(("frequency_count", "tolerance", "max_iterations"), "-"),
+    "frequencies": "Hz",
+    "duration": "s",
+    **dict.fromkeys(("evaluations", "feasible", "designs"), "designs"),
+    **dict.fromkeys(("limit", "value"), "that of its quantity"),
+    "objective": "that of the stage's objective",
+    "cost_items": "EUR",
+    "quantity": "that of its cost item",
+    "seconds": "s",
+    "step": "steps of the grid",
+}
+
+
+def optimisation_document(result: OptimisationResult, findings: Findings) -> Document:
+    """Return the searches, optima and cost of an optimisation."""
+    shown = _report_tables(result, findings)
+    optima, searches, *load_cases = shown["Optima"]
+    return Document(
+        name="optimisation",
+        title=result.study.title,
+        cover=Cover(
+            kind="Design optimisation",
+            origin=f"Optimisation file {result.study.path.name}",
+            cards=_cards(result),
+        ),
+        alerts=_alerts(result, findings),
+        summary=[searches, optima, *load_cases, shown["Cost"][0]],
+        sections=_sections(result, findings, shown),
+        sheets=list(shown.items()),
+        drawings=lambda: _drawings(result, findings),
+        data=_data(result, findings),
+    )
+
+
+def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
+    """Return the objections of `loads` to the fatigue table, and those of `run` to the optima."""
+    alerts: list[Alert] = []
+    if any(level_of(n) == LIFE for stage in result.stages.values() for n in stage.archive.names):
+        for alert in basis_alerts(result.study.fatigue_cases):
+            remedy = alert.remedy
+            if alert.code == "fatigue_hours":
+                remedy = (
+                    "Use the lifetime quantities to rank designs only, or let Share add up to 1."
+                )
+            alerts.append(replace(alert, remedy=remedy))
+    for name, shown in findings.shown.items():
+        design, cases = (
+            shown.analysed,
+            needed_cases(result.study, result.stages[name].archive.names),
+        )
+        kinds = defaultdict(list)
+        for alert in all_alerts(design.model, design.analyse(cases)):
+            if alert.severity in (ERROR, WARNING):
+                kinds[alert.severity, alert.code].append(alert)
+        for first, *others in kinds.values():
+            more = f" Further alerts of this kind: {len(others)}." if others else ""
+            remedy = first.remedy
+            if "FreqFile" in remedy and design.settings.frequencies:
+                remedy = "If these channels matter, extend or refine the bands of NFrequencies."
+            alerts.append(
+                replace(first, message=f"Stage {name}: {first.message}{more}", remedy=remedy)
+            )
+    return by_severity(alerts)
+
+
+def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, list[Table]]:
+    """Return all tables by the sheet of the workbook that they stand in."""
+    stages = {f"Stage {n}": _stage_tables(result, findings, n) for n in result.stages}
+    return {
+        "Optima": [
+            tables.optima_table(result, findings),
+            tables.search_table(result),
+            *filter(None, [tables.load_case_table(result, findings)]),
+        ],
+        **stages,
+        "Cost": [tables.cost_table(findings)],
+    }
+
+
+def _stage_tables(result: OptimisationResult, findings: Findings, name: str) -> list[Table]:
+    """Return the tables of a stage: selected designs, constraints, Pareto front and failures."""
+    stage = result.stages[name]
+    limits = [tables.constraint_table(result, findings, name)] if stage.constraints else []
+    failures = tables.failure_table(stage)
+    if stage.best is not None:
+        return [*limits, failures]
+    picks, front = (tables.front_table(result, name, picked=p) for p in (True, False))
+    return [picks, *limits, front, failures]
+
+
+def _drawings(result: OptimisationResult, findings: Findings) -> Iterable[Drawing]:
+    from fowtio.design.optimisation.figures import drawings  # loads matplotlib
+
+    return drawings(result, findings)
+
+
+def _sections(
+    result: OptimisationResult, findings: Findings, shown: dict[str, list[Table]]
+) -> list[Section]:
+    """Return the sections of the report."""
+    optima, searches, *checked = shown["Optima"]
+    title = "Optima and reference design"
+    out = [Section(title, (optima, *checked, Figures(["hulls"]), searches))]
+    for name, stage in result.stages.items():
+        group = shown[f"Stage {name}"]
+        open_ones = len(group) - (1 if stage.best is not None else 2)
+        figures = Figures(group=name)
+        out.append(
+            Section(f"Stage {name}", [*group[:open_ones], figures], fold=tuple(group[open_ones:]))
+        )
+    words = [sensitivity_statement(result, findings, n) for n in findings.sensitivities]
+    return [
+        *out,
+        Section("Sensitivity of the optima", [Bullets("", words)] if words else []),
+        Section("Cost", shown["Cost"]),
+        Section("Assumptions", (Bullets("", assumptions(result)),)),
+    ]
+
+
+def _cards(result: OptimisationResult) -> list[Card]:
+    """Return the key figures: optimum or selected range of each stage, and evaluation count."""
+    out = []
+    for name, stage in result.stages.items():
+        for objective in stage.stage.objectives:
+            base = result.reference_values.get(objective)
+            rows = [stage.best] if stage.best is not None else stage.picks
+            values = stage.archive.value(objective, rows)
+            change = " to ".join(
+                dict.fromkeys(signed(percent(v, base)) for v in (values.min(), values.max()))
+            )
+            shown = " to ".join(
+                dict.fromkeys(number(float(v), "", None) for v in (values.min(), values.max()))
+            )
+            kind = "optimum" if stage.best is not None else f"{len(rows)} picks"
+            out.append(
+                Card(
+                    label=f"{label(objective, False)} ({name})",
+                    value=f"{shown} {unit(objective)}".strip(),
+                    note=f"{kind}, {change} from the reference",
+                )
+            )
+    total = sum(len(s.archive.violation) for s in result.stages.values())
+    out.append(
+        Card(
+            label="Designs evaluated",
+            value=number(float(total), "", 0),
+            note=(
+                f"in {sum(s.seconds for s in result.stages.values()):.0f} s, including designs"
+                " of earlier runs"
+            ),
+        )
+    )
+    return out
+
+
+def _data(result: OptimisationResult, findings: Findings) -> dict:
+    """Return the reference and the stages as JSON data."""
+    names = {
+        *result.reference_values,
+        *(n for s in result.stages.values() for n in s.archive.names),
+    }
+    return {
+        "file": result.study.path,
+        "title": result.study.title,
+        "settings": result.model.settings,
+        "reference": {
+            **_dimensions(result, findings.reference.design),
+            "values": _values(result.reference_values),
+            "cost_items": _items(findings.reference),
+            "cost_quantities": _quantities(findings.reference),
+        },
+        "stages": {n: _stage(result, findings, n) for n in result.stages},
+        "assumptions": assumptions(result),
+        "units": {
+            **_UNITS,
+            **result.dimensions,
+            "variable_value": "that of its variable",
+            "values": {n: _si_unit(n) for n in sorted(names)},
+        },
+    }
+
+
+def _si(name: str, value: float | None) -> float | None:
+    """Return a quantity in SI from the unit of the reports."""
+    return None if value is None else value / QUANTITIES[split_name(name)[0]].factor
+
+
+def _si_unit(name: str) -> str:
+    text = QUANTITIES[split_name(name)[0]].unit
+    return _SI.get(text, text)
+
+
+def _values(values: Mapping[str, float]) -> dict[str, float | None]:
+    return {name: _si(name, value) for name, value in values.items()}
+
+
+def _dimensions(result: OptimisationResult, design: np.ndarray) -> dict[str, float]:
+    """Return the dimensions of a design by name, in the units of their file."""
+    return dict(zip(result.dimensions, design, strict=True))
+
+
+def _items(shown: Shown) -> dict[str, float]:
+    return {i.name: i.cost for i in shown.analysed.account}
+
+
+def _quantities(shown: Shown) -> dict[str, dict]:
+    """Return how much of each cost item is bought."""
+    return {i.name: {"quantity": i.quantity, "unit": i.unit} for i in shown.analysed.account}
+
+
+def _design(result: OptimisationResult, stage: StageResult, row: int) -> dict:
+    a = stage.archive
+    values = _values({n: float(a.value(n, row)) for n in a.names})
+    return {**_dimensions(result, a.designs[row]), "values": values}
+
+
+def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
+    stage, shown = result.stages[name], findings.shown[name]
+    s, a = stage.stage, stage.archive
+    pareto = [_design(result, stage, row) for row in stage.front]
+    if s.relative_to in result.stages and pareto:
+        relative = relative_values(s, a, stage.front, result.stages)
+        for design, values in zip(pareto, relative, strict=True):
+            design["relative"] = dict(zip(s.objectives, values, strict=True))
+    at = {int(row): k for k, row in enumerate(stage.front)}
+    best = None if stage.best is None else _design(result, stage, stage.best)
+    moved = findings.sensitivities.get(name, ())
+    return {
+        "method": s.method,
+        "objectives": s.objectives,
+        "space": s.space,
+        "optimum": best and {d: best[d] for d in result.dimensions},
+        "values": best and best["values"],
+        "search_best": None if stage.found is None else _design(result, stage, stage.found),
+        "ga_gap": tables.search_gap(result, name),
+        "evaluations": len(a.violation),
+        "feasible": a.feasible.sum(),
+        "generations": len(a.generations),
+        "seed": s.seed,
+        "seconds": stage.seconds,
+        "constraints": [_constraint(c, shown) for c in stage.constraints],
+        "failures": [
+            {"reason": text, "designs": n} for text, n in failed_constraints(a, stage.constraints)
+        ],
+        "pareto": pareto,
+        "picks": [pareto[at[int(row)]] for row in stage.picks],
+        "sensitivity": [_sensitivity(s.objectives[0], m) for m in moved],
+        "cost_items": _items(shown),
+        "cost_quantities": _quantities(shown),
+    }
+
+
+def _constraint(constraint: Constraint, shown: Shown) -> dict:
+    name, value = constraint.quantity, shown.value(constraint.quantity)
+    return {
+        "quantity": name,
+        "relation": constraint.relation,
+        "limit": _si(name, constraint.limit),
+        "value": _si(name, value),
+        "margin": tables.margin(constraint, value) / 100,
+    }
+
+
+def _sensitivity(objective: str, moved: Sensitivity) -> dict:
+    return {
+        "variable": moved.variable.name,
+        "relative_to": moved.variable.relative_to,
+        "step": moved.step,
+        "variable_value": moved.value,
+        "objective": [_si(objective, value) for value in moved.of(objective)],
+        "not_allowed": [tables.why(broken) for broken in moved.broken],
+    }

@@ -1,0 +1,378 @@
+"""An optimisation from its file to its results, stage by stage."""
+
+from __future__ import annotations
+
+import hashlib
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.atomic import inside, remove_file, safe_name
+from fowtio.design.optimisation.archive import Archive, failed_constraints
+from fowtio.design.optimisation.design import Design
+from fowtio.design.optimisation.design_model import DesignModel
+from fowtio.design.optimisation.evaluate import evaluate
+from fowtio.design.optimisation.hull_designs import HullFileDesigns
+from fowtio.design.optimisation.parametric_designs import ParametricDesigns
+from fowtio.design.optimisation.search import pareto_front, polish, polish_front, search
+from fowtio.errors import ModelError
+from fowtio.progress import entry_point, log, prefixed
+from fowtio.study.optimisation import OptimisationStudy, Stage
+from model.describe import brief_repr
+from model.sizing.quantities import LIFE, QUANTITIES, Constraint, level_of
+from model.sizing.space import DesignSpace
+
+MAX_PICKS = 12
+SHOWN = ("cost", "total_mass", "mean_surge:{0}", "mean_pitch:{0}")
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class StageResult:
+    """What a stage found.
+
+    Attributes
+    ----------
+    constraints : tuple of Constraint
+        With their limits as numbers.
+    archive : Archive
+        All designs evaluated. The rows below are its rows.
+    found, best : int or None
+        Row of the best design of the search, and of the best after the local search that follows
+        it; None with several objectives.
+    front, picks : array of int
+        Rows of the Pareto front and of the designs picked from it; empty with one objective.
+    """
+
+    stage: Stage
+    space: DesignSpace
+    constraints: tuple[Constraint, ...]
+    archive: Archive
+    found: int | None
+    best: int | None
+    front: np.ndarray
+    picks: np.ndarray
+    seconds: float
+
+    @property
+    def optimum(self) -> np.ndarray | None:
+        """Dimensions (5) [m] of the best design."""
+        return None if self.best is None else self.archive.designs[self.best]
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class OptimisationResult:
+    """Results of an optimisation study.
+
+    Attributes
+    ----------
+    reference : Design
+        The design that others are compared with.
+    reference_values : dict of str to float
+        By quantity, in the units of the reports.
+    """
+
+    study: OptimisationStudy
+    model: DesignModel
+    reference: Design
+    reference_values: dict[str, float]
+    stages: dict[str, StageResult]
+
+    __repr__ = brief_repr
+
+    @property
+    def dimensions(self) -> dict[str, str]:
+        """Units of the dimensions (d) of a design by name."""
+        return {name: self.study.dimensions[name][1] for name in self.model.names}
+
+
+def designs_of(study: OptimisationStudy) -> DesignModel:
+    """Return the designs of a study: variants of its hull file, or parametric semisubmersibles."""
+    return ParametricDesigns(study) if study.hull is None else HullFileDesigns(study, study.hull)
+
+
+@entry_point
+def optimise_study(
+    study: OptimisationStudy,
+    folder: Path | None = None,
+    *,
+    stages: Sequence[str] | None = None,
+    fresh: bool = False,
+    mapper: Callable | None = None,
+) -> OptimisationResult:
+    """Return the results of the stages of a study.
+
+    Parameters
+    ----------
+    folder : Path, optional
+        Keeps the history; a run in the same folder continues from it.
+    stages : sequence of str, optional
+        Only these and those that they build on.
+    fresh : bool
+        Start again, without the history in the folder.
+    mapper : callable, optional
+        Maps a function over chunks of designs; by default one after the other.
+
+    Raises
+    ------
+    ModelError
+        When a stage finds no design that keeps its constraints.
+
+    Examples
+    --------
+    >>> result = fowtio.optimise_study(fowtio.load_optimisation("tuscany"))  # doctest: +SKIP
+    """
+    log.info("reading coefficients and turbine")
+    model = designs_of(study)
+    wanted = _with_their_bases(study, stages)
+    used = {stage.space for stage in study.stages if stage.name in wanted}
+    spaces = {name: model.space(name) for name in study.spaces if name in used}
+    reference = model.reference()
+    values = {name: reference.value(name) for name in _reference_names(study)}
+    done: dict[str, StageResult] = {}
+    for stage in (s for s in study.stages if s.name in wanted):
+        start = time.perf_counter()
+        constraints = tuple(
+            _resolved(c, study, values, done)
+            for c in study.constraints
+            if c.stage in ("all", stage.name)
+        )
+        space = spaces.get(stage.space) or _reduced_space(done[stage.space.partition(":")[2]])
+        shown = [n.format(study.cost_case) for n in SHOWN]
+        names = tuple(
+            dict.fromkeys([*stage.objectives, *(c.quantity for c in constraints), *shown])
+        )
+        archive = Archive(
+            space=space,
+            names=names,
+            evaluate=partial(
+                evaluate, model, names=names, constraints=constraints, mapper=mapper or map
+            ),
+            part=model.effort.saved_after,
+            digest=f"{model.digest} {stage_digest(stage, space, constraints)}",
+            path=_history(folder, stage, fresh),
+        )
+        first = None
+        if model.effort.starts_at_reference:
+            first = space.indices(list(reference.dimensions.values()))[0]
+        with prefixed(f"stage {stage.name}"):
+            _search(stage, archive, first)
+            done[stage.name] = _result(
+                stage, space, constraints, archive, study, done, start, model.effort.changed
+            )
+    return OptimisationResult(
+        study=study, model=model, reference=reference, reference_values=values, stages=done
+    )
+
+
+def _history(folder: Path | None, stage: Stage, fresh: bool) -> Path | None:
+    """Return the file that keeps the designs of a stage, removed for a fresh start."""
+    if folder is None:
+        return None
+    path = inside(folder, "history", f"{safe_name(stage.name)}.nc")
+    if fresh:
+        remove_file(path.parent, path.name)
+    return path
+
+
+def _search(stage: Stage, archive: Archive, start: np.ndarray | None) -> None:
+    """Search the space of a stage from grid indices (v), if given; results go to its archive."""
+    known = f", {len(archive.violation)} designs known" if len(archive.violation) else ""
+    log.info(f"{archive.space.size:,} designs in its space{known}")
+    search(
+        archive,
+        stage.method,
+        stage.objectives,
+        population=stage.population,
+        generations=stage.generations,
+        crossover=stage.crossover,
+        elite=stage.elite,
+        seed=stage.seed,
+        start=start,
+    )
+
+
+def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
+    """Prepare a study as `optimise_study` does before it searches.
+
+    Returns
+    -------
+    dict of str to int
+        Number of designs of every stage whose space does not depend on another stage.
+
+    Raises
+    ------
+    ModelError
+        For what the search could not use.
+    """
+    model = designs_of(study)
+    reference = model.reference()
+    for name in _reference_names(study):
+        reference.value(name)
+    sizes: dict[str, int] = {}
+    done: list[str] = []
+    for stage in study.stages:
+        _with_their_bases(study, [stage.name])
+        constraints = [c for c in study.constraints if c.stage in ("all", stage.name)]
+        for entry in constraints:
+            if entry.of not in (None, "reference", *done):
+                raise ModelError(
+                    f"{study.path}, line {entry.line}: {entry.quantity} of stage {entry.of} is not "
+                    f"known in stage {stage.name}; the stage must come before"
+                )
+        if not stage.space.startswith("reduced:"):
+            sizes[stage.name] = model.space(stage.space).size
+        done.append(stage.name)
+    return sizes
+
+
+def _result(
+    stage, space, constraints, archive: Archive, study, done, start, changed: int
+) -> StageResult:
+    objective = stage.objectives[0]
+    members = (
+        np.unique(np.concatenate(archive.generations))
+        if archive.generations
+        else np.zeros(0, dtype=int)
+    )
+    if not archive.feasible[members].any():
+        raise ModelError(
+            f"stage {stage.name}: no design is feasible; of {len(archive.violation)}"
+            " designs "
+            + "; ".join(
+                f"{n} fail at {what}" for what, n in failed_constraints(archive, constraints)[:4]
+            )
+        )
+    found = best = None
+    front, picks = np.zeros(0, dtype=int), np.zeros(0, dtype=int)
+    if len(stage.objectives) == 1:
+        found = best = archive.best(objective, members)
+        if found is not None and study.polish and stage.method != "grid":
+            best = polish(archive, objective, found, changed)
+    else:
+        # a history may hold more: what came after
+        front = pareto_front(archive, stage.objectives, sorted(archive.visited))
+        if study.polish:
+            front = polish_front(archive, stage.objectives, front)
+        picks = _picks(stage, archive, front, done)
+    return StageResult(
+        stage=stage,
+        space=space,
+        constraints=constraints,
+        archive=archive,
+        found=found,
+        best=best,
+        front=front,
+        picks=picks,
+        seconds=time.perf_counter() - start,
+    )
+
+
+def _picks(
+    stage: Stage, archive: Archive, front: np.ndarray, done: dict[str, StageResult]
+) -> np.ndarray:
+    """Return the designs of the front within the bounds relative to the previous optimum.
+
+    Many are thinned evenly. If there are none, the five nearest to the ideal point are returned.
+    """
+    values = relative_values(stage, archive, front, done)
+    if stage.picks is not None:
+        inside = np.all(values <= np.array(stage.picks), axis=1)
+        if inside.any():
+            few = front[inside]
+            return few[np.unique(np.round(np.linspace(0, len(few) - 1, MAX_PICKS)).astype(int))]
+    scaled = (values - values.min(axis=0)) / np.maximum(np.ptp(values, axis=0), 1e-12)
+    return front[np.argsort((scaled**2).sum(axis=1), kind="stable")[:5]]
+
+
+def relative_values(
+    stage: Stage, archive: Archive, rows, done: dict[str, StageResult]
+) -> np.ndarray:
+    """Return the objectives (N, k) of rows divided by `objective_bases`."""
+    values = np.stack([archive.value(n, rows) for n in stage.objectives], axis=1)
+    return values / objective_bases(stage, done)
+
+
+def objective_bases(stage: Stage, done: dict[str, StageResult]) -> np.ndarray:
+    """Return the objectives (k) of a stage's base optimum: 1 without one, NaN where missing."""
+    base = done.get(stage.relative_to or "")
+    if base is None or base.best is None:
+        return np.ones(len(stage.objectives))
+    return np.array(
+        [
+            base.archive.value(n, base.best) if n in base.archive.names else np.nan
+            for n in stage.objectives
+        ]
+    )
+
+
+def _reduced_space(base: StageResult) -> DesignSpace:
+    rows = base.picks if base.best is None else [base.best]
+    return base.space.reduced(base.archive.designs[rows])
+
+
+def _resolved(entry, study, values, done) -> Constraint:
+    """Return a constraint with its limit as a number."""
+    if entry.of is None:
+        return Constraint(quantity=entry.quantity, relation=entry.relation, limit=entry.factor)
+    if entry.of == "reference":
+        base = values[entry.quantity]
+    else:
+        result = done.get(entry.of)
+        if result is None or result.best is None or entry.quantity not in result.archive.names:
+            raise ModelError(
+                f"{study.path}, line {entry.line}: {entry.quantity} of stage {entry.of} is not"
+                " known where it is needed; the stage must come before, with one objective, and"
+                " know that quantity"
+            )
+        base = float(result.archive.value(entry.quantity, result.best))
+    return Constraint(quantity=entry.quantity, relation=entry.relation, limit=entry.factor * base)
+
+
+def _reference_names(study: OptimisationStudy) -> list[str]:
+    names = (
+        [n for s in study.stages for n in s.objectives]
+        + [c.quantity for c in study.constraints]
+        + [n.format(study.cost_case) for n in SHOWN]
+    )
+    return list(
+        dict.fromkeys(
+            n
+            for n in names
+            if n.split(":")[0] in QUANTITIES
+            and (level_of(n) < LIFE or any(study.probabilities.values()))
+        )
+    )
+
+
+def _with_their_bases(study: OptimisationStudy, stages: Sequence[str] | None) -> set[str]:
+    """Return the names of the stages wanted and of those that they build on."""
+    if stages is None:
+        return {s.name for s in study.stages}
+    known = [s.name for s in study.stages]
+    for name in stages:
+        if name not in known:
+            raise ModelError(f"{study.path}: no stage {name!r}; there are {', '.join(known)}")
+    out, todo = set(), list(stages)
+    while todo:
+        name = todo.pop()
+        if name in out:
+            continue
+        out.add(name)
+        stage = study.stage(name)
+        todo += [t for t in (stage.space.partition(":")[2], stage.relative_to) if t in known]
+        todo += [c.of for c in study.constraints if c.stage in ("all", name) and c.of in known]
+    return out
+
+
+def stage_digest(stage: Stage, space: DesignSpace, constraints: Sequence[Constraint]) -> str:
+    """Return a digest of a stage's objectives, space and constraints.
+
+    The population is excluded, so that a search can continue with more generations.
+    """
+    return hashlib.sha256(
+        repr((stage.objectives, space.variables, sorted(space.fixed.items()), constraints)).encode()
+    ).hexdigest()[:16]

@@ -1,0 +1,224 @@
+"""Evaluations for the report: optima and their sensitivities."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import numpy as np
+
+from fowtio.design.optimisation.design import Design
+from fowtio.design.optimisation.evaluate import evaluate
+from fowtio.design.optimisation.run import OptimisationResult, StageResult
+from fowtio.lifetime.fatigue.study import FatigueStudy
+from fowtio.progress import log
+from model.sizing.quantities import Constraint, Evaluation
+from model.sizing.space import DesignSpace, DesignVariable
+
+OUTSIDE = "outside the stage's reduced space"
+NEAR = 0.02  # relative distance to its limit within which a constraint binds
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Shown:
+    """A design that tables and figures compare with others.
+
+    Attributes
+    ----------
+    stage : str
+        Empty for the reference.
+    site_loads : FatigueStudy or None
+        See `DesignModel.site_loads`.
+    """
+
+    label: str
+    stage: str
+    analysed: Design
+    site_loads: FatigueStudy | None
+
+    @property
+    def design(self) -> np.ndarray:
+        """Dimensions (d,)."""
+        return np.array(list(self.analysed.dimensions.values()))
+
+    def value(self, name: str) -> float:
+        """Return a quantity in the unit of the reports."""
+        return self.analysed.value(name)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Sensitivity:
+    """Designs in which one variable differs from an optimum.
+
+    Attributes
+    ----------
+    step : (k,) array of int
+        Steps of the grid from the optimum.
+    value : (k,) array
+        Of the variable; less that of the dimension that it is relative to, if there is one [m].
+    designs : (k, 5) array
+        Dimensions [m].
+    names : tuple of str
+        Quantities (q).
+    values : (k, q) array
+        In the units of the reports.
+    broken : tuple of tuple
+        For each design the constraints that it breaks, or the reasons why it is not allowed; empty
+        for a design that the stage allows.
+    """
+
+    variable: DesignVariable
+    step: np.ndarray
+    value: np.ndarray
+    designs: np.ndarray
+    names: tuple[str, ...]
+    values: np.ndarray
+    broken: tuple[tuple[Constraint | str, ...], ...]
+
+    def of(self, name: str) -> np.ndarray:
+        """Return a quantity (k)."""
+        return self.values[:, self.names.index(name)]
+
+    def change(self, name: str) -> np.ndarray:
+        """Return the relative change (k) of a quantity from the optimum."""
+        here = self.of(name)
+        base = here[self.step == 0][0]
+        return here / base - 1
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Findings:
+    """What a report needs beside the result of an optimisation.
+
+    Attributes
+    ----------
+    shown : dict of str to Shown
+        One design of every stage.
+    sensitivities : dict of str to tuple of Sensitivity
+        By stage, for stages with one objective.
+    """
+
+    reference: Shown
+    shown: dict[str, Shown]
+    sensitivities: dict[str, tuple[Sensitivity, ...]]
+
+    @property
+    def designs(self) -> tuple[Shown, ...]:
+        """The reference and the designs of the stages."""
+        return (self.reference, *self.shown.values())
+
+
+def findings_of(result: OptimisationResult) -> Findings:
+    """Return what a report needs beside the result of an optimisation."""
+
+    def show(label: str, stage: str, design: Design) -> Shown:
+        loads = result.model.site_loads(design)
+        return Shown(label=label, stage=stage, analysed=design, site_loads=loads)
+
+    reference = show("Reference", "", result.reference)
+    shown, moved = {}, {}
+    for name, stage in result.stages.items():
+        design = stage.archive.designs[shown_row(stage)]
+        label = (
+            f"{name}, optimum"
+            if stage.best is not None
+            else f"{name}, pick {1 + list(stage.picks).index(shown_row(stage))}"
+        )
+        shown[name] = show(label, name, result.model.design(design))
+        if stage.best is not None:
+            log.info(f"varying each variable about the optimum of stage {name}")
+            moved[name] = sensitivities(result, name)
+    return Findings(reference=reference, shown=shown, sensitivities=moved)
+
+
+def shown_row(stage: StageResult) -> int:
+    """Return the row of a stage's optimum, or of the selected design nearest to the ideal point."""
+    if stage.best is not None:
+        return stage.best
+    front, picks = (
+        np.stack([stage.archive.value(n, rows) for n in stage.stage.objectives], axis=1)
+        for rows in (stage.front, stage.picks)
+    )
+    scaled = (picks - front.min(axis=0)) / np.maximum(np.ptp(front, axis=0), 1e-12)
+    return int(stage.picks[np.argmin((scaled**2).sum(axis=1))])
+
+
+def widest_space(result: OptimisationResult, name: str) -> DesignSpace:
+    """Return the space of a stage, or the one that it was reduced from."""
+    kind, _, of = result.stages[name].stage.space.partition(":")
+    return widest_space(result, of) if kind == "reduced" else result.stages[name].space
+
+
+def broken(
+    constraints: Sequence[Constraint], found: Evaluation, row: int
+) -> tuple[Constraint | str, ...]:
+    """Return the constraints that a row violates, or the reason why it was not evaluated."""
+    if found.reason[row]:
+        return (found.reason[row],)
+    return tuple(
+        c for c in constraints if c.excess(found.values[row, found.names.index(c.quantity)]) != 0
+    )
+
+
+def sensitivities(
+    result: OptimisationResult, name: str, steps: int | None = None
+) -> tuple[Sensitivity, ...]:
+    """Vary each variable of a stage alone, by some grid steps to either side of the optimum.
+
+    Others keep their values; a dimension relative to the one that moves keeps its own difference to
+    it. Designs outside the stage's reduced space, where the space it came from has them, are
+    evaluated and marked.
+    """
+    stage, space = result.stages[name], widest_space(result, name)
+    steps = steps or result.model.effort.steps
+    objective, centre = stage.stage.objectives[0], space.indices(stage.optimum)[0]
+    names = tuple(dict.fromkeys([objective, *(c.quantity for c in stage.constraints)]))
+    moves = [
+        np.array([s for s in range(-steps, steps + 1) if 0 <= centre[k] + s < v.count])
+        for k, v in enumerate(space.variables)
+    ]
+    indices = np.concatenate(
+        [centre + np.outer(m, np.eye(len(centre), dtype=int)[k]) for k, m in enumerate(moves)]
+    )
+    designs = space.designs(indices)
+    if result.model.effort.keeps_sensitivity and space is stage.space:
+        found = stage.archive.evaluation(stage.archive.rows(indices))
+    else:
+        found = evaluate(result.model, designs, names)
+    inside = np.all(
+        np.isclose(stage.space.designs(stage.space.indices(designs)), designs, equal_nan=True),
+        axis=1,
+    )
+    out, start = [], 0
+    for k, (variable, move) in enumerate(zip(space.variables, moves, strict=True)):
+        rows = np.arange(start, start + len(move))
+        start += len(move)
+        why = tuple(
+            broken(stage.constraints, found, r) + (() if inside[r] else (OUTSIDE,))
+            for r in rows.tolist()
+        )
+        out.append(
+            Sensitivity(
+                variable=variable,
+                step=move,
+                value=variable.lower + variable.spacing * indices[rows, k],
+                designs=designs[rows],
+                names=names,
+                broken=why,
+                values=found.values[rows][:, [found.names.index(n) for n in names]],
+            )
+        )
+    return tuple(out)
+
+
+def binding(stage: StageResult, moved: Sequence[Sensitivity]) -> tuple[Constraint, ...]:
+    """Return the active constraints: within 2 % of their limit, or violated by a neighbour."""
+    out = []
+    for c in stage.constraints:
+        values = np.concatenate([s.of(c.quantity) for s in moved])
+        at = stage.archive.value(c.quantity, stage.best)
+        if abs(at - c.limit) <= NEAR * abs(c.limit) or np.any(
+            c.excess(values[np.isfinite(values)]) > 0
+        ):
+            out.append(c)
+    return tuple(out)

@@ -1,0 +1,1 @@
+"""The linear model for other programs: as a state space, or as an FMU."""

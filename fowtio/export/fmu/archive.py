@@ -1,0 +1,210 @@
+"""The archive of an FMU: description, data file, binaries, sources and documentation."""
+
+from __future__ import annotations
+
+import json
+import tempfile
+import zipfile
+from collections.abc import Callable, Mapping
+from pathlib import Path
+
+import jinja2
+
+import fowtio
+from fowtio.atomic import atomic_file, write_file
+from fowtio.export.fmu.description import Description, FmuVariable
+from fowtio.export.fmu.names import UNITS
+from fowtio.export.fmu.reference import reference_files
+from fowtio.export.fmu.runtime.arrays import DATA_FILE, model_arrays, pack_arrays
+from fowtio.export.fmu.runtime.binary import (
+    PLATFORMS,
+    runtime_binary,
+    runtime_sources,
+    target_platforms,
+    this_platform,
+)
+from fowtio.resources import template_folder
+
+LICENCE = "Apache-2.0 (code); the numbers belong to the study"
+AUTHOR = "fowtio"
+
+
+def write_fmu(
+    description: Description, path: str | Path, *, version: str = "2.0", platform: str = "host"
+) -> Path:
+    """Write an FMU. The same description and runtime give the same bytes.
+
+    Parameters
+    ----------
+    version : str
+        FMI version, "2.0" or "3.0".
+    platform : str
+        "host", "all", or names of `runtime.binary.PLATFORMS`, separated by commas.
+
+    Raises
+    ------
+    ModelError
+        A number of the model is not finite, or the runtime cannot be compiled.
+    """
+    files = _text_files(description, version)
+    files[DATA_FILE] = pack_arrays(description.token, model_arrays(description))
+    for name in target_platforms(platform):
+        target = PLATFORMS[name]
+        member = f"binaries/{target.folder(version)}/{description.identifier}{target.suffix}"
+        files[member] = runtime_binary(name, version)
+        if name == this_platform():
+            with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
+                library, data = (
+                    write_file(Path(scratch, n), files[n]) for n in (member, DATA_FILE)
+                )
+                files |= reference_files(description, version, library, data.parent)
+    _pack(files, Path(path))
+    return Path(path)
+
+
+def _pack(files: Mapping[str, bytes], path: Path) -> None:
+    """Write the archive with sorted files and without times, so that equal FMUs are equal files."""
+    with atomic_file(path) as temporary, zipfile.ZipFile(temporary, "w") as archive:
+        for name in sorted(files):
+            info = zipfile.ZipInfo(name, (1980, 1, 1, 0, 0, 0))
+            info.external_attr = (0o755 if name.startswith("binaries/") else 0o644) << 16
+            archive.writestr(info, files[name], zipfile.ZIP_DEFLATED)
+
+
+def _text_files(d: Description, version: str) -> dict[str, bytes]:
+    """Return all members of the archive but the data file, the binaries and their result."""
+    templates, connections = template_folder("fmu"), _connections(d)
+    environment = jinja2.Environment(
+        loader=jinja2.FileSystemLoader([templates, template_folder("report")]),
+        keep_trailing_newline=True,
+        undefined=jinja2.StrictUndefined,
+    )
+    sources = [source.name for source in runtime_sources(version)]
+    values = {
+        "d": d,
+        "version": fowtio.__version__,
+        "edition": f"{fowtio.__version__}+{d.token[1:9]}",
+        "author": AUTHOR,
+        "copyright": "the study's owner (numbers)",
+        "licence": LICENCE,
+        "source": sources[0],
+        "connections": connections,
+        "variables": _documented(d),
+        **_structure(d),
+    }
+    icon = "model.png" if version == "2.0" else "terminalsAndIcons/icon.png"
+    copied = {f"sources/{name}": name for name in (*sources, "LICENSE")}
+    copied |= {"documentation/licenses/license.txt": "LICENSE", icon: "icon.png"}
+    rendered = {
+        "modelDescription.xml": f"modelDescription{version[0]}.xml.j2",
+        "sources/CMakeLists.txt": "CMakeLists.txt.j2",
+        "sources/buildDescription.xml": "buildDescription.xml.j2",
+        "documentation/index.html": "index.html.j2",
+    }
+    if connections and version == "3.0":
+        rendered["terminalsAndIcons/terminalsAndIcons.xml"] = "terminalsAndIcons.xml.j2"
+    if connections and version == "2.0":
+        rendered["extra/OspModelDescription.xml"] = "OspModelDescription.xml.j2"
+    files = {target: (templates / name).read_bytes() for target, name in copied.items()}
+    for target, name in rendered.items():
+        files[target] = environment.get_template(name).render(values).encode()
+    files["resources/fowtio.json"] = json.dumps(_about(d), indent=1, allow_nan=False).encode()
+    return files
+
+
+def _about(d: Description) -> dict:
+    """What programs read from an FMU beside its description."""
+    return {
+        "fowtio": fowtio.__version__,
+        "title": d.title,
+        "time_shift_s": d.time_shift,
+        "openfast_channels": {v.name: v.channel for v in d.variables if v.channel},
+        "notes": d.notes,
+    }
+
+
+def _documented(d: Description) -> list[tuple[str, list[FmuVariable]]]:
+    """Variables for the documentation, by their causality."""
+    titles = {"Inputs": "input", "Outputs": "output", "Parameters": "parameter"}
+    groups = {t: [v for v in d.variables if v.causality == c] for t, c in titles.items()}
+    return [(title, members) for title, members in groups.items() if members]
+
+
+def _structure(d: Description) -> dict:
+    """Units and model structure for the model description, variables by their position."""
+    index = {v.name: k for k, v in enumerate(d.variables)}
+    states = [index[v.name] for v in d.of_kind("state")]
+    used = {v.unit for v in d.variables}
+
+    def unknowns(kind: str, of_states: Callable[[FmuVariable], list[int]]) -> list:
+        """Index of each variable, and the indices of what it depends on (None: everything)."""
+        return [
+            (index[v.name], sorted(of_states(v) + [index[n] for n in v.feeds]) if known else None)
+            for v in d.of_kind(kind)
+        ]
+
+    known = d.linear or not d.model_exchange
+    outputs = unknowns("output", lambda v: states)
+    constants: list[tuple[int, list[int]]] = [(index[v.name], []) for v in d.of_kind("constant")]
+    derivatives = unknowns("derivative", lambda v: _block(d, v.index, states))
+    initial = sorted([p for p, _ in outputs] + states + [p for p, _ in derivatives])
+    return {
+        "units": [(name, UNITS[name]) for name in UNITS if name in used and name != "1"],
+        "outputs": constants + outputs,
+        "derivatives": derivatives,
+        "initial": initial,
+        "first_state": states[0] if states else 0,
+    }
+
+
+def _block(d: Description, index: int, states: list[int]) -> list[int]:
+    """Positions of the states in the block of a state of the modal form."""
+    if d.inside.drag is not None:
+        return states
+    real = len(d.points[0].real)
+    first = index if index < real else real + 2 * ((index - real) // 2)
+    return states[first : first + (1 if index < real else 2)]
+
+
+def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
+    """Indices where another model connects: name, description, and variables by their role there.
+
+    The roles are the same everywhere, so that two models connect by them.
+    """
+    known = {v.name for v in d.variables if v.causality in ("input", "output")}
+    axes = "XYZ"
+    forces = [f"{kind}{axis}" for kind in ("Force", "Moment") for axis in axes]
+    motions = ("Surge", "Sway", "Heave", "Roll", "Pitch", "Yaw")
+    roles = [f"{kind}{axis}" for kind in ("Position", "Rotation") for axis in axes]
+    rates = [f"{kind}{axis}" for kind in ("Velocity", "RotationRate") for axis in axes]
+    platform = {f: f"Platform.External{f}" for f in forces}
+    platform |= {r: f"Platform.{m}" for r, m in zip(roles, motions, strict=True)}
+    platform |= {r: f"Platform.{m}Velocity" for r, m in zip(rates, motions, strict=True)}
+    top = {f: f"Tower.Top{f}" for f in forces}
+    top |= {f"Velocity{a}": f"Tower.TopVelocity{a}" for a in axes}
+    controller = (
+        "Rotor.BladePitch",
+        "Generator.Torque",
+        "Rotor.Speed",
+        "Generator.Speed",
+        "Rotor.Azimuth",
+        "Generator.Power",
+        "Nacelle.AccelerationFA",
+        "Wind.RelativeSpeed",
+    )
+    groups = [
+        ("PlatformPoint", "platform reference point", platform),
+        ("TowerTop", "tower top", top),
+        ("WaveLoad", "wave forces about the origin", {f: f"Wave.{f}" for f in forces}),
+        ("Controller", "turbine controller", {n.replace(".", ""): n for n in controller}),
+    ]
+    for name in dict.fromkeys(n.split(".")[1] for n in sorted(known) if n.startswith("Point.")):
+        kinds = ("Force", "Position", "Velocity", "Acceleration")
+        members = {f"{k}{a}": f"Point.{name}.{k}{a}" for k in kinds for a in axes}
+        groups.append((name, f"point {name}", members))
+    out = []
+    for name, text, members in groups:
+        present = {role: variable for role, variable in members.items() if variable in known}
+        if any(v.name in present.values() for v in d.of_kind("input")):
+            out.append((name, text, present))
+    return out

@@ -1,0 +1,350 @@
+"""Checks of the file and the binary of an FMU: rules of the standard, RAOs, the load case."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import compress
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.analysis.analyse import analyse
+from fowtio.export.fmu.accuracy import FATIGUE_TOLERANCE, TOLERANCE
+from fowtio.export.fmu.export import Exported
+from fowtio.export.fmu.names import input_name
+from fowtio.export.fmu.omissions import fits_internal_sea
+from fowtio.export.fmu.simulation.runner import Runner, need_fmpy
+from fowtio.export.fmu.tables import REPEAT_PERIOD
+from fowtio.progress import entry_point, log
+from fowtio.report.quantities import compared_channels
+from model import fourier
+from model.loads.periodic import refine_peaks
+from model.state_space.ports import WAVE_FORCES
+from model.state_space.sensitivity import excited
+from model.turbine.control.cycles import record_damage
+
+MAGNITUDE, PHASE = 0.02, np.radians(2.0)  # largest errors allowed
+STEP = 0.1  # s
+AMPLITUDE = 1e-3  # m of every wave: line tensions are linear in small ones only
+REPEAT = 2 * np.pi / 0.00625  # s: the period of the waves holds all multiples of 0.025 rad/s
+LONGEST_START = 20000.0  # s, for transients; beyond, directional derivatives are compared
+DECAY = 8.0  # exponent to which transients must have fallen
+SEEDS = 6  # of the simulated load case; their scatter gives the standard error
+MORE_SEEDS = 18  # if a statistic fails; its standard error, and so its limit, is then smaller
+TRANSIENT = 600.0  # s before each record, at least: about five periods of surge
+STANDARD_ERRORS = 3.0  # by which a statistic may exceed its tolerance
+_STEADY = {"Wind.TurbulenceIntensity": 0.0, "Rotor.PeriodicLoads": 0.0}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Finding:
+    """Result of one check; `passed` is None if it could not be made."""
+
+    name: str
+    passed: bool | None
+    text: str
+
+    @property
+    def verdict(self) -> str:
+        """The result in words."""
+        return {True: "ok", False: "NOT MET", None: "not checked"}[self.passed]
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RaoComparison:
+    """RAOs of an FMU beside those of its state space.
+
+    Attributes
+    ----------
+    omega : (n,) array
+        [rad/s]
+    channels : tuple of str
+        Channels (c) by their names in OpenFAST.
+    fmu, model : (n, c) arrays
+        Complex RAOs.
+    counted : (n, c) array of bool
+        Where they are large enough to be compared.
+    """
+
+    omega: np.ndarray
+    channels: tuple[str, ...]
+    fmu: np.ndarray
+    model: np.ndarray
+    counted: np.ndarray
+
+    def magnitude_error(self) -> np.ndarray:
+        """Largest relative error of the magnitude by channel (c)."""
+        return np.abs(np.abs(self._ratio) - 1).max(axis=0)
+
+    def phase_error(self) -> np.ndarray:
+        """Largest error of the phase by channel (c) [rad]."""
+        return np.abs(np.angle(self._ratio)).max(axis=0)
+
+    @property
+    def _ratio(self) -> np.ndarray:
+        return np.where(self.counted, self.fmu, 1.0) / np.where(self.counted, self.model, 1.0)
+
+
+@dataclass(frozen=True, kw_only=True)
+class SimulatedStatistic:
+    """σ or DEL of a channel in the FMU relative to `fowtio run`, less 1, and its standard error."""
+
+    channel: str
+    statistic: str
+    error: float
+    standard_error: float
+
+    @property
+    def excess(self) -> float:
+        """The error beyond sampling, over its tolerance."""
+        beyond = abs(self.error) - STANDARD_ERRORS * self.standard_error
+        return beyond / (TOLERANCE if self.statistic == "σ" else FATIGUE_TOLERANCE)
+
+    def __str__(self) -> str:
+        error = f"{100 * self.error:+.1f} ± {100 * self.standard_error:.1f} %"
+        return f"{self.statistic} of {self.channel} {error}"
+
+
+@entry_point
+def check_fmu(exported: Exported) -> list[Finding]:
+    """Validate all files of an export, and simulate their binaries.
+
+    Examples
+    --------
+    >>> model = fowtio.build("my_study/input/oc4.fst")
+    >>> findings = fowtio.check_fmu(fowtio.export_fmu(model, "oc4.fmu"))
+    """
+    out = []
+    for version, path in exported.files.items():
+        log.info(f"checking FMI {version}")
+        out += [*check_file(path), *_simulations(exported, path)]
+    return out
+
+
+def check_file(path: str | Path) -> list[Finding]:
+    """Check one FMU with FMPy's validation."""
+    need_fmpy()
+    from fmpy.validation import validate_fmu
+
+    problems, name = validate_fmu(str(path)), f"{Path(path).name}: rules of the standard (FMPy)"
+    return [Finding(name=name, passed=not problems, text="; ".join(problems) or "no finding")]
+
+
+def _simulations(exported: Exported, path: Path) -> Iterator[Finding]:
+    """Compare the RAOs of an FMU without a nonlinear rotor, and the load case of any FMU."""
+    linearised, groups = exported.linearised, exported.linearised.groups
+    if linearised.inside.rotor is None:
+        drives = ["wave_force"] if "wave_force" in groups else []
+        for drive in (*drives, *(linearised.columns if "elevation" in groups else ())):
+            name = f"{path.name}: responses to {drive.replace('_', ' ')}"
+            yield _evaluated(name, compare_responses(exported, path, drive))
+    name = f"{path.name}: load case"
+    if reason := _not_simulated(exported):
+        yield Finding(name=name, passed=None, text=f"it is not simulated, because {reason}")
+    elif found := simulate_load_case(exported, path):
+        if any(statistic.excess > 1 for statistic in found):
+            # Rare events make the scatter of few hours an uncertain measure of their error.
+            found = simulate_load_case(exported, path, MORE_SEEDS)
+        yield _judged(name, found, _resonant_channels(exported))
+
+
+def _judged(name: str, found: Sequence[SimulatedStatistic], left_out: Sequence[str]) -> Finding:
+    """Return the finding that names all statistics beyond their tolerance, or else the worst."""
+    ranked = sorted(found, key=lambda statistic: -statistic.excess)
+    failed = [statistic for statistic in ranked if statistic.excess > 1]
+    text = f"largest error beyond sampling: {', '.join(map(str, failed or ranked[:1]))}"
+    if left_out:
+        text += f"; not compared, because a resonance is almost undamped: {', '.join(left_out)}"
+    return Finding(name=name, passed=not failed, text=text)
+
+
+def _moving_channels(exported: Exported) -> list[str]:
+    known = exported.linearised.result.statistics
+    outputs = {v.channel for v in exported.description.of_kind("output")}
+    moving = (known.names[k] for k in compared_channels(known.names, known.units, known.std))
+    return [name for name in moving if name in outputs]
+
+
+def _resonant_channels(exported: Exported) -> list[str]:
+    """Return the channels that consist of a resonance too narrow for the simulation.
+
+    Such a resonance falls between the harmonics of the internal sea and wind, and does not build up
+    within the initial transient.
+    """
+    result, names = exported.linearised.result, _moving_channels(exported)
+    spectra = result.spectra[:, [result.channels.index(name) for name in names]].T
+    variance, square = np.trapezoid([spectra, spectra**2], result.omega)
+    # For a single mode this is 1 / (ζ ω), the time in which its response builds up.
+    build_up = 2 * np.pi * square / variance**2
+    return list(compress(names, build_up > 2 * _transient(exported)))
+
+
+def _not_simulated(exported: Exported) -> str:
+    """Return why an FMU alone cannot reproduce its load case; empty if it can."""
+    linearised = exported.linearised
+    inside, seas = linearised.inside, [sea for sea in linearised.case.seas if sea.kind != "still"]
+    if inside.sea is None or (linearised.point.wind is not None and inside.turbulence is None):
+        return "its sea or its turbulence is not inside"
+    if inside.tension is None and linearised.point.system.mooring is not None:
+        return "its moorings are not inside"
+    if inside.rotor is not None and inside.rotor.control is None:
+        return "its controller is not inside"
+    if not fits_internal_sea(seas) or any(sea.on_current for sea in seas):
+        return "the internal sea has another spectrum"
+    if _transient(exported) > REPEAT_PERIOD:
+        return "its initial transient lasts more than an hour"
+    return "" if seas or linearised.point.wind is not None else "nothing excites the floater"
+
+
+def _transient(exported: Exported) -> float:
+    """Return the time [s] in which all modes decay to 2 %, unless turbulence excites them too."""
+    if exported.linearised.point.wind is not None:
+        return TRANSIENT
+    decay = exported.description.points[exported.linearised.own].decay.min(initial=np.inf)
+    return max(4 / max(decay, 1e-9), TRANSIENT)
+
+
+def simulate_load_case(
+    exported: Exported, path: str | Path, seeds: int = SEEDS
+) -> list[SimulatedStatistic]:
+    """Simulate one period of the internal sea and wind per seed, and compare it with `analyse`."""
+    result = exported.linearised.result
+    if result.rotor is not None:
+        settings = replace(result.settings, standard_errors=True)
+        (result,) = analyse(result.model, [result.case], settings)
+    known = result.statistics
+    outputs = {v.channel: v.name for v in exported.description.of_kind("output")}
+    left_out = _resonant_channels(exported)
+    known = known.select([name for name in _moving_channels(exported) if name not in left_out])
+    step = min(2 * exported.description.part, STEP)  # an elastic rotor needs 20 samples a second
+    count, means, moments = round(REPEAT_PERIOD / step), [], []
+    with Runner(path) as runner:
+        for seed, lead in enumerate(_record_starts(exported, seeds), start=1):
+            start = {name: seed for name in ("Sea.Seed", "Wind.Seed") if name in runner.variables}
+            steps = round(lead / step) + count
+            values = runner.run(steps, step, {}, [outputs[n] for n in known.names], start)[-count:]
+            records = np.ascontiguousarray(values.T / known.equivalent[:, None])
+            refine_peaks(records)
+            each = zip(records[:, None], known.exponent.astype(float), strict=True)
+            damage = np.concatenate([record_damage(*pair) for pair in each]) / REPEAT_PERIOD
+            means.append(values.mean(axis=0))
+            moments.append([values.var(axis=0) / known.std**2, damage])
+    powers = np.array(moments)
+    powers[:, 0] += ((means - np.mean(means, axis=0)) / known.std) ** 2
+    exponent, mean = np.stack([2 + 0 * known.exponent, known.exponent]), np.mean(powers, axis=0)
+    ratio = mean ** (1 / exponent)
+    own = ratio * np.std(powers, axis=0, ddof=1) / np.sqrt(seeds) / (exponent * mean + 1e-300)
+    spread = np.hypot(own, known.standard_error.T[1:3] / [known.std, known.equivalent])
+    return [
+        SimulatedStatistic(
+            channel=name,
+            statistic=statistic,
+            error=float(ratio[i, k] - 1),
+            standard_error=float(spread[i, k]),
+        )
+        for i, statistic in enumerate(("σ", "DEL"))
+        for k, name in enumerate(known.names)
+    ]
+
+
+def _record_starts(exported: Exported, seeds: int) -> np.ndarray:
+    """Return the times (seeds,) before the records, which spread the azimuth of an idling rotor."""
+    speed = abs(exported.linearised.point.turbine.rotor_speed)
+    revolution = min(2 * np.pi / speed, REPEAT_PERIOD) if speed else 0.0
+    return min(_transient(exported), REPEAT_PERIOD) + revolution * np.arange(seeds) / seeds
+
+
+def compare_responses(
+    exported: Exported, path: str | Path, drive: str, *, low: float = 0.005, high: float = 0.5
+) -> RaoComparison:
+    """Compare the RAOs of an FMU without a nonlinear rotor with those of its state space.
+
+    The FMU is driven in co-simulation by periodic waves of equal amplitude and random phases until
+    its transients have decayed; the Fourier coefficients of one period are the RAOs without
+    leakage. If they decay too slowly, as for a hull without drag, the RAOs follow from the
+    directional derivatives.
+
+    Parameters
+    ----------
+    drive : str
+        "wave_force", "elevation", or "elevation_2", ...
+    low, high : float
+        Band [Hz].
+    """
+    linearised, space = exported.linearised, exported.linearised.spaces[exported.linearised.own]
+    lines = np.arange(int(np.ceil(low * REPEAT)), int(high * REPEAT) + 1)
+    omega = 2 * np.pi * lines / REPEAT
+    columns = {drive: np.exp(1j * omega * space.time_shift)}
+    if drive == "wave_force":
+        force = linearised.solved[linearised.own].waves.at(omega, linearised.columns["elevation"])
+        columns = dict(zip(WAVE_FORCES, force.T, strict=False))
+    inputs = {input_name(column)[0]: amplitude for column, amplitude in columns.items()}
+    channels = _linear_channels(exported)
+    slowest = -np.linalg.eigvals(space.a).real.max()
+    with Runner(path) as runner:
+        if slowest * LONGEST_START > DECAY or not exported.description.linear:
+            periods = int(np.ceil(DECAY / max(slowest, DECAY / LONGEST_START) / REPEAT))
+            fmu = _simulated_raos(runner, inputs, list(channels.values()), lines, periods)
+        else:
+            fmu = _derived_raos(runner, inputs, list(channels.values()), omega)
+    rows = [space.outputs.index(name) for name in channels]
+    modes = exported.description.points[linearised.own]
+    gain = (modes.d + modes.state_response(omega))[:, rows]
+    model = np.sum([gain[..., space.inputs.index(n)] * v[:, None] for n, v in columns.items()], 0)
+    counted = excited(np.abs(model), [space.output_units[k] for k in rows])
+    return RaoComparison(
+        omega=omega, channels=tuple(channels), fmu=fmu, model=model, counted=counted
+    )
+
+
+def _linear_channels(exported: Exported) -> dict[str, str]:
+    """Return the outputs by their channels, without those that a table or the azimuth changes."""
+    inside, known = exported.linearised.inside, exported.linearised.point.outputs.names
+    others = [*(inside.tension.outputs if inside.tension else ())]
+    others += [rows[0] for rows in (inside.periodic.blade if inside.periodic else ())]
+    outputs = exported.description.of_kind("output")
+    return {v.channel: v.name for v in outputs if v.channel in known and v.channel not in others}
+
+
+def _evaluated(name: str, comparison: RaoComparison) -> Finding:
+    """Result of a comparison of RAOs."""
+    magnitude, phase = comparison.magnitude_error(), comparison.phase_error()
+    worst = comparison.channels[int(np.argmax(magnitude))]
+    errors = f"{100 * magnitude.max():.2f} % ({worst}) and {np.degrees(phase.max()):.2f} deg"
+    passed = bool(magnitude.max() <= MAGNITUDE and phase.max() <= PHASE)
+    return Finding(name=name, passed=passed, text=f"largest error {errors}")
+
+
+def _simulated_raos(
+    runner: Runner, inputs: dict[str, np.ndarray], outputs: Sequence[str], lines, periods: int
+) -> np.ndarray:
+    """RAOs (n, c) of one period after some periods of transients.
+
+    inputs holds the complex amplitude of every input per metre of wave, at the harmonics `lines`
+    (n).
+    """
+    count = round(REPEAT / STEP)
+    phase = fourier.random_phasors(np.random.default_rng(1), len(lines))
+    series = {}
+    for name, amplitude in inputs.items():
+        spectrum = np.zeros(count // 2 + 1, dtype=complex)
+        spectrum[lines] = AMPLITUDE * phase * amplitude
+        period = fourier.series(spectrum, count)
+        series[name] = np.append(np.tile(period, periods + 1), period[0])
+    start = {name: value for name, value in _STEADY.items() if name in runner.variables}
+    values = runner.run(count * (periods + 1), REPEAT / count, series, outputs, start)
+    last = fourier.amplitudes(values[count * periods : count * (periods + 1)], axis=0)[lines]
+    interpolation = np.sinc(lines / count) ** 2  # inputs are linear between their samples
+    return last / (AMPLITUDE * phase * interpolation)[:, None]
+
+
+def _derived_raos(
+    runner: Runner, inputs: dict[str, np.ndarray], outputs: Sequence[str], omega: np.ndarray
+) -> np.ndarray:
+    """RAOs (n, c) that follow from the directional derivatives."""
+    a, b, c, d = runner.matrices(list(inputs), outputs)
+    drive = np.stack(list(inputs.values()), axis=1)
+    dynamic = 1j * omega[:, None, None] * np.eye(len(a)) - a
+    state = np.linalg.solve(dynamic, (drive @ b.T)[..., None])[..., 0]
+    return state @ c.T + drive @ d.T

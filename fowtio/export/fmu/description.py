@@ -1,0 +1,535 @@
+"""The variables of an FMU, their units and start values, and the numbers behind them."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, field, fields, is_dataclass, replace
+
+import numpy as np
+
+from fowtio.export.fmu.names import DISPLAY, NOMINAL, initial_name, input_name, output_name, si_unit
+from fowtio.export.fmu.tables import SEA_TOP, FmuTables, SeaTable, TurbulenceTable
+from model.environment.sea import default_gamma
+from model.state_space.state_space import ModalForm, StateSpace, modal_form
+
+DEFAULT_STOP = 600.0  # s, end of the default experiment
+LARGEST_PART = 0.1  # s: longest part of a step while sea or wind change inside it
+MAX_SEED = 2**31 - 1
+WIND_MEMORY = 60.0  # s: the operating point follows the wind with this time constant
+SEAS = {"Sea": "internal sea", "Swell": "second internal sea"}
+ROUND = 2 * np.pi - 1e-6  # rad: headings that span as much are a full turn
+MEASURED_WIND = "measured_wind"  # column of the wind as a sensor on the hub measures it
+NARROWEST = 200.0  # exponent of the directions of short-crested seas
+GROUPS = (
+    "elevation",
+    "wave_force",
+    "sea",
+    "wind",
+    "turbulence",
+    "rotor",
+    "platform_force",
+    "tower_force",
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class FmuVariable:
+    """One variable of the FMU.
+
+    Attributes
+    ----------
+    kind : str
+        "time", "input", "parameter", "integer", "constant", "output", "state" or "derivative".
+    index : int
+        Position among the variables of its kind.
+    start, low, high : float or int, optional
+        Start value and its bounds.
+    feeds : tuple of str
+        Inputs that act on it without delay.
+    channel : str
+        Name of the channel in OpenFAST.
+    tunable : bool
+        Whether a parameter may change during a simulation.
+    """
+
+    name: str
+    kind: str
+    index: int
+    unit: str = "1"
+    description: str = ""
+    start: float | int | None = None
+    low: float | None = None
+    high: float | None = None
+    feeds: tuple[str, ...] = ()
+    channel: str = ""
+    tunable: bool = False
+
+    @property
+    def causality(self) -> str:
+        """Causality in the sense of FMI."""
+        return {
+            "time": "independent",
+            "input": "input",
+            "parameter": "parameter",
+            "integer": "parameter",
+            "constant": "output",
+            "output": "output",
+        }.get(self.kind, "local")
+
+    @property
+    def variability(self) -> str:
+        """Variability in the sense of FMI."""
+        if self.tunable:
+            return "tunable"
+        return {"parameter": "fixed", "integer": "fixed", "constant": "constant"}.get(
+            self.kind, "continuous"
+        )
+
+    @property
+    def initial(self) -> str | None:
+        """The attribute `initial` of FMI, None for inputs and time."""
+        if self.kind in ("time", "input"):
+            return None
+        return "exact" if self.kind in ("parameter", "integer", "constant") else "calculated"
+
+    @property
+    def nominal(self) -> float | None:
+        """Typical size of an input or output, None for one."""
+        return NOMINAL.get(self.unit) if self.causality in ("input", "output") else None
+
+    @property
+    def display_unit(self) -> str | None:
+        """Display unit, None when it is the SI unit."""
+        return DISPLAY.get(self.unit)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Description:
+    """Everything that an FMU is made of.
+
+    Attributes
+    ----------
+    identifier, title : str
+        Name of the binary (a C identifier), and title.
+    columns, rows : tuple of str
+        Inputs and outputs of the state spaces. They include signals that stay inside the FMU.
+    points, wind_speed : (k,) tuple of ModalForm, of float
+        The state space of each operating point, in ascending order of wind speed [m/s].
+    own : int
+        Index of the operating point that the start values belong to.
+    reach : (6,) array or None
+        Largest deviations of the platform from its mean position; beyond, the FMU reports it.
+    extra_states : tuple of str
+        States beside those of the modal forms.
+    input_column : tuple of int
+        Column of every input of the FMU.
+    column_start : tuple of float
+        Value of the columns where no input acts.
+    step, part : float
+        Step size for the importer, and longest part of a step while loads change inside it [s].
+    time_shift : float
+        Delay of the response to the wave elevation [s].
+    notes : dict
+        Written into the FMU as JSON.
+    """
+
+    identifier: str
+    title: str
+    variables: tuple[FmuVariable, ...]
+    columns: tuple[str, ...]
+    rows: tuple[str, ...]
+    points: tuple[ModalForm, ...]
+    wind_speed: tuple[float, ...]
+    own: int
+    inside: FmuTables
+    reach: np.ndarray | None = None
+    extra_states: tuple[str, ...] = ()
+    input_column: tuple[int, ...] = ()
+    column_start: tuple[float, ...] = ()
+    model_exchange: bool = True
+    step: float = LARGEST_PART
+    part: float = LARGEST_PART
+    time_shift: float = 0.0
+    notes: dict = field(default_factory=dict)
+
+    def of_kind(self, kind: str) -> tuple[FmuVariable, ...]:
+        """Return the variables of one kind, in order."""
+        return tuple(v for v in self.variables if v.kind == kind)
+
+    def reference(self, name: str) -> int:
+        """Return the value reference of a variable."""
+        return next(k for k, v in enumerate(self.variables) if v.name == name)
+
+    @property
+    def linear(self) -> bool:
+        """Whether the FMU is a linear system with constant matrices, but for line tensions."""
+        return len(self.points) == 1 and not self.extra_states
+
+    @property
+    def token(self) -> str:
+        """GUID or instantiation token, a hash of all names and numbers."""
+        digest = hashlib.sha256()
+        for part in _contents(self):
+            digest.update(part)
+        h = digest.hexdigest()
+        return f"{{{h[:8]}-{h[8:12]}-{h[12:16]}-{h[16:20]}-{h[20:32]}}}"
+
+
+def _contents(value) -> Iterator[bytes]:
+    """All numbers and texts that a value is made of."""
+    if isinstance(value, (np.ndarray, np.generic)):
+        yield np.ascontiguousarray(value).tobytes()
+    elif isinstance(value, dict):
+        yield from _contents(list(value.items()))
+    elif isinstance(value, (list, tuple)):
+        for part in value:
+            yield from _contents(part)
+    elif is_dataclass(value):
+        yield from _contents([getattr(value, f.name) for f in fields(value)])
+    elif hasattr(value, "__dict__"):
+        yield from _contents(vars(value))
+    else:
+        yield repr(value).encode()
+
+
+def describe(
+    *spaces: StateSpace,
+    identifier: str,
+    title: str = "",
+    wind_speed: Sequence[float] = (0.0,),
+    own: int = 0,
+    reach: np.ndarray | None = None,
+    inside: FmuTables | None = None,
+    inputs: Collection[str] | None = None,
+    hidden: Collection[str] = (),
+    model_exchange: bool = True,
+    part: float = LARGEST_PART,
+    notes: dict | None = None,
+) -> Description:
+    """Describe the FMU of a state space, or of one for each wind speed; see `Description`.
+
+    Parameters
+    ----------
+    identifier : str
+        C identifier, the name of the binary.
+    inputs : collection of str, optional
+        Inputs of the state spaces that are inputs of the FMU, by default all.
+    hidden : collection of str
+        Outputs of the state spaces that are not outputs of the FMU.
+    model_exchange : bool
+        Whether Model Exchange is offered beside Co-Simulation; its states are then variables.
+    notes : dict, optional
+        Written into the FMU as JSON.
+    """
+    inside = inside or FmuTables()
+    outside = [name for name in spaces[own].inputs if inputs is None or name in inputs]
+    if inside.wind_filter is not None:
+        outside.append(MEASURED_WIND)
+    signals = _signals(spaces[own], inside, reach is not None)
+    spaces = tuple(_with_signals(space, signals) for space in spaces)
+    space, points = spaces[own], tuple(map(modal_form, spaces))
+    extra = _extra_states(len(points) > 1, inside)
+    starts = zip(space.inputs, space.start, strict=True)
+    return Description(
+        identifier=identifier,
+        title=title or identifier,
+        variables=(
+            FmuVariable(name="time", kind="time", index=0, unit="s", description="time"),
+            *_inputs(space, outside),
+            *_parameters(space, inside, bool(outside)),
+            *_constants(space),
+            *_outputs(space, points, outside, hidden),
+            *(_states(space, points, outside, extra) if model_exchange else []),
+        ),
+        columns=space.inputs,
+        rows=space.outputs,
+        points=points,
+        wind_speed=tuple(wind_speed),
+        own=own,
+        reach=reach,
+        inside=inside,
+        extra_states=extra,
+        input_column=tuple(space.inputs.index(name) for name in outside),
+        column_start=tuple(0.0 if name in outside else float(value) for name, value in starts),
+        model_exchange=model_exchange,
+        step=min(part, *map(_stable_step, points)) if model_exchange else LARGEST_PART,
+        part=part,
+        time_shift=space.time_shift,
+        notes=notes or {},
+    )
+
+
+def _extra_states(scheduled: bool, inside: FmuTables) -> tuple[str, ...]:
+    """Names of the states after the modes: slow wind, filter of the measured wind, rotor, wake."""
+    rotor = inside.rotor is not None
+    present = {
+        ("Wind",): scheduled,
+        ("PointWind1", "PointWind2"): inside.wind_filter is not None,
+        ("RotorSpeed",): rotor,
+        ("Azimuth",): rotor or inside.periodic is not None,
+        ("Wake1", "Wake2"): inside.rotor is not None and inside.rotor.wake is not None,
+    }
+    return tuple(name for names, exists in present.items() if exists for name in names)
+
+
+def _stable_step(modal: ModalForm) -> float:
+    """Step size, at most that of co-simulation, with which explicit Euler is stable [s].
+
+    |1 + h l| < 1 for a pole l = -s + i w holds for h < 2 s / |l|^2. Of a mode without damping that
+    leaves nothing, so any mode may double within the default experiment.
+    """
+    decay = np.maximum(modal.decay, np.log(2) / DEFAULT_STOP)
+    pairs = 2 * decay / (modal.decay**2 + modal.frequency**2)
+    limits = np.concatenate([pairs, 2 / np.maximum(-modal.real, 1e-9)])
+    largest = 0.9 * float(limits.min(initial=np.inf))
+    if largest >= LARGEST_PART:
+        return LARGEST_PART
+    digit = 10.0 ** np.floor(np.log10(largest))
+    return float(f"{np.floor(largest / digit) * digit:.1g}")
+
+
+@dataclass(frozen=True)
+class _Signal:
+    """A column that the FMU fills or reads itself, and the output that shows it."""
+
+    column: str
+    unit: str
+    output: str = ""
+    start: float = 0.0
+
+
+def _signals(space: StateSpace, inside: FmuTables, has_range: bool) -> list[_Signal]:
+    """Signals inside the FMU, in columns of their own unless there is one."""
+    out = []
+    if inside.sea is not None:
+        out.append(_Signal("sea_elevation", "m", "sea_elevation"))
+    if "wind" in space.inputs:
+        out.append(_Signal("wind", "m/s", "hub_wind"))
+    if inside.wind_filter is not None:
+        out.append(_Signal(MEASURED_WIND, "m/s"))
+    if inside.rotor is not None:
+        units = {"RtAeroMxh": "N m", "GenSpeed": "rad/s", "Azimuth": "rad"}
+        out += [_Signal(name, unit, name) for name, unit in units.items()]
+    if has_range:
+        out.append(_Signal("in_range", "1", "in_range", 1.0))
+    return out
+
+
+def _with_signals(space: StateSpace, signals: Sequence[_Signal]) -> StateSpace:
+    """Add signals as further outputs, and as further inputs where they are none yet."""
+    new = [s for s in signals if s.column not in space.inputs]
+    shown = [s for s in signals if s.output]
+    columns = (*space.inputs, *(s.column for s in new))
+    wide, start = ((0, 0), (0, len(new))), np.append(space.start, [s.start for s in new])
+    rows = np.reshape([[float(c == s.column) for c in columns] for s in shown], (-1, len(columns)))
+    return replace(
+        space,
+        inputs=columns,
+        input_units=(*space.input_units, *(s.unit for s in new)),
+        outputs=(*space.outputs, *(s.output for s in shown)),
+        output_units=(*space.output_units, *(s.unit for s in shown)),
+        b=np.pad(space.b, wide),
+        c=np.pad(space.c, ((0, len(shown)), (0, 0))),
+        d=np.vstack([np.pad(space.d, wide), rows]),
+        mean=np.append(space.mean, rows @ start),
+        start=start,
+    )
+
+
+def _inputs(space: StateSpace, outside: Sequence[str]) -> list[FmuVariable]:
+    out = []
+    for k, column in enumerate(outside):
+        name, text = input_name(column)
+        index = space.inputs.index(column)
+        out.append(
+            FmuVariable(
+                name=name,
+                kind="input",
+                index=k,
+                unit=si_unit(space.input_units[index]),
+                description=text,
+                start=float(space.start[index]),
+            )
+        )
+    return out
+
+
+def _constants(space: StateSpace) -> list[FmuVariable]:
+    if not space.time_shift:
+        return []
+    text = "delay of the response to Wave.Elevation; advance the elevation by this time"
+    return [
+        FmuVariable(
+            name="Wave.TimeShift",
+            kind="constant",
+            index=0,
+            unit="s",
+            description=text,
+            start=space.time_shift,
+        )
+    ]
+
+
+def _outputs(
+    space: StateSpace, points: Sequence[ModalForm], outside: Sequence[str], hidden: Collection[str]
+) -> list[FmuVariable]:
+    direct = np.any([point.d for point in points], axis=0)
+    out, taken = [], {input_name(n)[0] for n in outside}
+    for k, output in enumerate(space.outputs):
+        name, text, channel = output_name(output)
+        if output in hidden or name in taken:  # a taken name is the input itself
+            continue
+        out.append(
+            FmuVariable(
+                name=name,
+                kind="output",
+                index=k,
+                unit=si_unit(space.output_units[k]),
+                description=text,
+                feeds=_feeds(space, direct[k], outside),
+                channel=channel,
+            )
+        )
+    return out
+
+
+def _states(
+    space: StateSpace, points: Sequence[ModalForm], outside: Sequence[str], extra: Sequence[str]
+) -> list[FmuVariable]:
+    """States and their derivatives: those in modal form, then others."""
+    direct = np.vstack([point.b for point in points])
+    count, units = len(direct), {"RotorSpeed": "rad/s", "Azimuth": "rad"}
+    rates = {"m/s": "m/s2", "rad/s": "rad/s2", "rad": "rad/s", "1": "1/s"}
+    names = [f"State.Mode[{k + 1}]" for k in range(count)] + [f"State.{n}" for n in extra]
+    unit = ["1"] * count + [units.get(n, "m/s") for n in extra]
+    direct = np.vstack([direct, np.ones((len(extra), direct.shape[1]))])
+    states = [
+        FmuVariable(name=n, kind="state", index=k, unit=unit[k], description=f"state {k + 1}")
+        for k, n in enumerate(names)
+    ]
+    return states + [
+        FmuVariable(
+            name=f"der({n})",
+            kind="derivative",
+            index=k,
+            unit=rates[unit[k]],
+            description=f"time derivative of state {k + 1}",
+            feeds=_feeds(space, direct[k], outside),
+        )
+        for k, n in enumerate(names)
+    ]
+
+
+def _feeds(space: StateSpace, row: np.ndarray, outside: Sequence[str]) -> tuple[str, ...]:
+    """Names of the inputs with an entry in a row over the columns."""
+    return tuple(input_name(n)[0] for n in outside if row[space.inputs.index(n)] != 0)
+
+
+def _parameters(space: StateSpace, inside: FmuTables, has_inputs: bool) -> list[FmuVariable]:
+    """Parameters: real ones, then integers."""
+    out = []
+    if inside.sea is not None:
+        out += _sea_parameters(inside.sea)
+    if inside.turbulence is not None:
+        out += _wind_parameters(inside.turbulence)
+    if inside.periodic is not None:
+        text = "factor on the loads that repeat with the azimuth (1P, 3P, ...)"
+        out.append(_real("Rotor.PeriodicLoads", "1", 1.0, text, 0.0, 1.0))
+    out += _initial_parameters(space)
+    if has_inputs:
+        text = (
+            "co-simulation inputs within a step: 0 held (or along the derivatives given), 1 linear "
+            "from their values at the last communication point"
+        )
+        out.append(_integer("Settings.InputInterpolation", 0, 1, text))
+    kinds = ([v for v in out if v.kind == kind] for kind in ("parameter", "integer"))
+    return [replace(v, index=k) for group in kinds for k, v in enumerate(group)]
+
+
+def _real(name: str, unit: str, start: float, text: str, low: float, high: float) -> FmuVariable:
+    """Real parameter that may change during a simulation."""
+    return FmuVariable(
+        name=name,
+        kind="parameter",
+        index=0,
+        unit=unit,
+        description=text,
+        start=start,
+        low=low,
+        high=high,
+        tunable=True,
+    )
+
+
+def _integer(name: str, start: int, high: int, text: str) -> FmuVariable:
+    return FmuVariable(
+        name=name, kind="integer", index=0, description=text, start=start, low=0, high=high
+    )
+
+
+def _sea_parameters(table: SeaTable) -> list[FmuVariable]:
+    """Parameters of every internal sea, in the order of sea.h, and the seed of all."""
+    low, high = float(table.heading[0]), float(table.heading[-1])
+    narrowest = NARROWEST if high - low > ROUND else 0.0  # waves from all sides need their forces
+    if high - low > ROUND:
+        low, high = -2 * np.pi, 2 * np.pi
+    out = []
+    for (name, text), sea in zip(SEAS.items(), table.start, strict=True):
+        height, period = sea.significant_height or 0.0, sea.peak_period or 10.0
+        gamma = sea.gamma or (default_gamma(height, period) if height else 3.3)
+        gamma = 1.0 if sea.kind == "pierson_moskowitz" else gamma
+        top, band = 2 * np.pi * SEA_TOP, f"frequency of the {text}"
+        heading = float(np.clip(sea.heading, low, high))
+        spreading = min(sea.equivalent_spreading or 0.0, narrowest)
+        side = f"propagation direction of the {text}, counter-clockwise from downwind"
+        directions = f"exponent s of the cos^2s spreading of the {text}, 0: long-crested"
+        out += [
+            _real(f"{name}.Hs", "m", height, f"significant wave height of the {text}", 0.0, 30.0),
+            _real(f"{name}.Tp", "s", period, f"peak period of the {text}", 1.0, 60.0),
+            _real(f"{name}.Gamma", "1", gamma, f"JONSWAP peak factor of the {text}", 1.0, 7.0),
+            _real(f"{name}.Heading", "rad", heading, side, low, high),
+            _real(f"{name}.Spreading", "1", spreading, directions, 0.0, narrowest),
+            _real(
+                f"{name}.LowCutoff", "rad/s", min(sea.low_cutoff, top), f"lowest {band}", 0.0, top
+            ),
+            _real(
+                f"{name}.HighCutoff",
+                "rad/s",
+                min(sea.high_cutoff, top),
+                f"highest {band}",
+                0.0,
+                top,
+            ),
+        ]
+    return [*out, _integer("Sea.Seed", 1, MAX_SEED, "seed of the phases of the internal seas")]
+
+
+def _wind_parameters(table: TurbulenceTable) -> list[FmuVariable]:
+    """Parameters of the internal wind."""
+    offset, intensity, gradient = (
+        "added to the wind speed",
+        "of the internal wind; 0: steady; its start value ends when a wind input changes",
+        "adds such a turbulence without its rotor-effective wind speed, for a wind from outside",
+    )
+    return [
+        _real("Wind.MeanOffset", "m/s", 0.0, offset, -30.0, 30.0),
+        _real("Wind.TurbulenceIntensity", "1", table.intensity, intensity, 0.0, 1.0),
+        _real("Wind.GradientIntensity", "1", 0.0, gradient, 0.0, 1.0),
+        _integer("Wind.Seed", 1, MAX_SEED, "seed of the internal wind's phases"),
+    ]
+
+
+def _initial_parameters(space: StateSpace) -> list[FmuVariable]:
+    """Deviations at the start."""
+    return [
+        FmuVariable(
+            name=initial_name(state),
+            kind="parameter",
+            index=0,
+            unit=si_unit(unit),
+            description=f"{state.replace('_', ' ')} at the start, deviation from the mean",
+            start=0.0,
+        )
+        for state, unit in zip(space.initial_names, space.initial_units, strict=True)
+    ]

@@ -1,0 +1,350 @@
+"""Export of a study as an FMU: description, sources, compiler, archive."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from itertools import product
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import Alert, by_severity, concerning
+from fowtio.analysis.load_case_points import OperatingPoints, as_assembly
+from fowtio.analysis.model import Model
+from fowtio.atomic import inside
+from fowtio.errors import ModelError
+from fowtio.export.fmu.accuracy import ChannelError, accuracy_alerts, channel_errors
+from fowtio.export.fmu.archive import write_fmu
+from fowtio.export.fmu.description import GROUPS, Description, describe
+from fowtio.export.fmu.inside import longest_part, nominal_wind
+from fowtio.export.fmu.linear_model import Linearised, linearise
+from fowtio.export.fmu.omissions import omission_alerts
+from fowtio.export.fmu.runtime.binary import runtime_binary, target_platforms
+from fowtio.export.state_space.alerts import stability_alerts
+from fowtio.formats.text import is_number, number
+from fowtio.progress import entry_point, log
+from fowtio.results.checks import all_alerts
+from fowtio.study.building.model import build
+from fowtio.study.study_file import load
+from model.describe import brief_repr
+from model.state_space.equations import WINDS
+from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS
+from model.state_space.tension_table import OFFSETS
+from model.state_space.wind_filter import rotor_gain
+from model.turbine.structure.channels import CYCLIC_ROWS
+
+VERSIONS = ("2.0", "3.0")
+CONTROLLERS = ("deck", "none")
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Exported:
+    """An exported study.
+
+    Attributes
+    ----------
+    files : dict of str to Path
+        FMU of each FMI version.
+    linearised : Linearised
+        The model behind.
+    errors : tuple of ChannelError
+        Of every channel at every wind speed, against `analyse`.
+    alerts : tuple of Alert
+        Warnings about the model in the exported load case, and what the FMU omits.
+    """
+
+    files: dict[str, Path]
+    description: Description
+    linearised: Linearised
+    errors: tuple[ChannelError, ...] = ()
+    alerts: tuple[Alert, ...] = ()
+
+    __repr__ = brief_repr
+
+
+@entry_point
+def export_fmu(
+    model: Model | OperatingPoints,
+    path: str | Path,
+    *,
+    state: str | None = None,
+    versions: Sequence[str] = ("2.0",),
+    inputs: Sequence[str] | None = None,
+    controller: str = "deck",
+    points: Mapping[str, Sequence[float]] | None = None,
+    headings: Sequence[float] = (),
+    wind_speeds: Sequence[float] | None = None,
+    moorings: bool = True,
+    model_exchange: bool = True,
+    order: int | None = None,
+    platform: str = "host",
+) -> Exported:
+    """Write the model of a study as an FMU that covers its wind speeds.
+
+    Parameters
+    ----------
+    model : Model or StudyResults
+        A model has the load cases and settings of its study; the results of `analyse` have their
+        own.
+    path : str or Path
+        File to write, which gets the suffix .fmu, or a folder for one that is named after the
+        study; with several versions "_fmi2" and "_fmi3" are added to its stem.
+    state : str, optional
+        Name of the load case that gives the sea and the start values, by default the first in
+        operation.
+    versions : sequence of str
+        FMI versions, of VERSIONS.
+    inputs : sequence of str, optional
+        Groups of inputs, of GROUPS; by default all that the load case can have.
+    controller : str
+        "deck": the controller that the deck names, if there is one, acts inside; "none": blade
+        pitch and generator torque are inputs.
+    points : mapping of str to (x, y, z), optional
+        Points where something is attached, from the origin [m]: their motions
+        become outputs, forces there become inputs.
+    headings : sequence of float
+        Of the waves that elevations from outside belong to [rad], by default that of the load case.
+        The inputs are Wave.Elevation, Wave.Elevation2, ...
+    wind_speeds : sequence of float, optional
+        Of the operating points beside that of the load case [m/s], by default those of the study.
+    moorings : bool
+        False leaves the mooring lines out; their fairleads are then points.
+    model_exchange : bool
+        Whether Model Exchange is offered beside Co-Simulation; never with the controller inside.
+    order : int, optional
+        States to keep by balanced reduction, by default all.
+    platform : str
+        "host", "all", or some of linux64, win64, aarch64, darwin64 and darwin_arm, with commas.
+
+    Raises
+    ------
+    ModelError
+        A name is not known, the load case cannot have a requested input, drag does not converge, or
+        no compiler for the platform is installed.
+
+    Examples
+    --------
+    >>> model = fowtio.build("my_study/input/oc4.fst")
+    >>> exported = fowtio.export_fmu(model, "oc4.fmu", inputs=["sea"])
+    """
+    _check_names("group of inputs", inputs or (), GROUPS)
+    _check_names("FMI version", versions, VERSIONS)
+    _check_names("controller", [controller], CONTROLLERS)
+    for name, version in product(target_platforms(platform), versions):
+        runtime_binary(name, version)  # a missing compiler is reported before the work
+    assembly = as_assembly(model)
+    source = assembly.model.source
+    path = _target(Path(path), source.study.path.stem if source else "model")
+    linearised = linearise(
+        assembly,
+        state,
+        inputs=inputs,
+        controller=controller == "deck",
+        points=points,
+        headings=headings,
+        wind_speeds=wind_speeds,
+        moorings=moorings,
+        order=order,
+    )
+    log.info("comparing with the frequency-domain model")
+    result, errors = linearised.result, channel_errors(linearised)
+    omitted = [
+        *accuracy_alerts(errors),
+        *stability_alerts(*(space.a for space in linearised.linear)),
+        *omission_alerts(assembly.model, result, linearised.groups),
+    ]
+    doubts = concerning(all_alerts(assembly.model, [result]), [result.case.name])
+    alerts = tuple(by_severity([*doubts, *omitted]))
+    description = _describe(linearised, path, model_exchange, omitted)
+    files = {}
+    for version in versions:
+        log.info(f"writing the FMU of FMI {version}")
+        target = path if len(versions) == 1 else path.with_name(f"{path.stem}_fmi{version[0]}.fmu")
+        files[version] = write_fmu(description, target, version=version, platform=platform)
+    return Exported(
+        files=files,
+        description=description,
+        linearised=linearised,
+        errors=tuple(errors),
+        alerts=alerts,
+    )
+
+
+def _target(path: Path, name: str) -> Path:
+    """The file to write: in a folder it is named after the study."""
+    if path.is_dir():
+        return path / f"{name}.fmu"
+    return path if path.suffix == ".fmu" else path.with_name(f"{path.name}.fmu")
+
+
+def export_study(study: Path, path: Path | None = None, **options) -> Exported:
+    """Write a study as an FMU.
+
+    Parameters
+    ----------
+    path : Path, optional
+        As in `export_fmu`, by default named after the study.
+    """
+    model = build(load(study))
+    return export_fmu(model, path or inside(".", f"{study.stem}.fmu"), **options)
+
+
+def parse_options(
+    fmi: str, inputs: str, interface: str, points: Sequence[str], headings: Sequence[float]
+) -> dict:
+    """Return options of `export_fmu` from texts.
+
+    Parameters
+    ----------
+    fmi : str
+        "2", "3" or "both".
+    inputs : str
+        Groups of inputs, separated by commas, or "all".
+    interface : str
+        "cs" or "both".
+    points : sequence of str
+        Such as "crane=20,0,15".
+    headings : sequence of float
+        [deg]
+
+    Raises
+    ------
+    ModelError
+        A text is another one.
+    """
+    versions = {"2": VERSIONS[:1], "3": VERSIONS[1:], "both": VERSIONS}
+    if fmi.removesuffix(".0") not in versions:
+        raise ModelError(f"FMI version is {fmi!r}; expected 2, 3 or both")
+    if interface not in ("cs", "both"):
+        raise ModelError(f"interface is {interface!r}; expected cs or both")
+    groups = tuple(part.strip() for part in inputs.split(",") if part.strip())
+    return {
+        "versions": versions[fmi.removesuffix(".0")],
+        "inputs": None if inputs == "all" else groups,
+        "model_exchange": interface == "both",
+        "points": dict(map(_named_point, points)),
+        "headings": [float(np.radians(heading)) for heading in headings],
+    }
+
+
+def _named_point(text: str) -> tuple[str, tuple[float, ...]]:
+    """Name and position of a text such as "crane=20,0,15"."""
+    name, _, position = text.partition("=")
+    parts = [part.strip() for part in position.split(",")]
+    if len(parts) != 3 or not all(map(is_number, parts)):
+        raise ModelError(
+            f"--point is {text!r}; expected a name and a position, such as crane=20,0,15"
+        )
+    return name.strip(), tuple(map(number, parts))
+
+
+def _check_names(kind: str, names: Sequence[str], known: Sequence[str]) -> None:
+    for name in names:
+        if name not in known:
+            raise ModelError(f"{kind} {name!r} is unknown; there are {', '.join(known)}")
+
+
+def _describe(
+    linearised: Linearised, path: Path, model_exchange: bool, omitted: Sequence[Alert]
+) -> Description:
+    model, inside, outside = (
+        linearised.result.model,
+        linearised.inside,
+        {*linearised.groups, "point"},
+    )
+    controlled = inside.rotor is not None and inside.rotor.control is not None
+    filters = inside.line_drag[0].rows if inside.line_drag else ()
+    return describe(
+        *linearised.spaces,
+        identifier=re.sub(r"\W|^(?=\d)", "_", path.stem),
+        title=_title(model, linearised),
+        wind_speed=[point.wind_speed for point in linearised.points],
+        own=linearised.own,
+        reach=linearised.reach,
+        inside=inside,
+        inputs=[name for name in linearised.spaces[0].inputs if _group(name) in outside],
+        hidden=(*DEVIATIONS, *DRAG_VELOCITIES, *SENSED_ROWS, *OFFSETS, *CYCLIC_ROWS, *filters),
+        model_exchange=model_exchange and not controlled,  # a controller has steps of its own
+        part=longest_part(linearised.point),
+        notes=_notes(model, linearised) | {"omitted": [alert.message for alert in omitted]},
+    )
+
+
+def _study_title(model: Model) -> str:
+    return model.source.study.title if model.source else "Floating wind turbine"
+
+
+def _title(model: Model, linearised: Linearised) -> str:
+    speeds = sorted({p.wind_speed for p in (linearised.points[0], linearised.points[-1])})
+    wind = " to ".join(f"{s:g}" for s in speeds) + " m/s" if speeds[-1] > 0 else "parked"
+    return f"{_study_title(model)}, load case {linearised.case.name}, {wind}"
+
+
+def _notes(model: Model, linearised: Linearised) -> dict:
+    """What the FMU says of its origin and of the errors of its fits."""
+    case, radiation = linearised.case, linearised.reduction.radiation
+    excitation = linearised.reduction.excitation.get("elevation")
+    live = linearised.reduction.excitation.get("live_elevation")
+    names = linearised.point.outputs.names
+    hub = linearised.point.hub_displacement(linearised.point.structure, names).round(9)
+    return {
+        "study": _study_title(model),
+        "state": case.name,
+        "wind_speed_m_s": case.wind_speed,
+        "states": linearised.spaces[linearised.own].order,
+        "radiation_error_of_peak": radiation.largest_error,
+        "radiation_blocks": [list(b) for b in radiation.blocks],
+        "radiation_orders": list(radiation.orders),
+        "radiation_least_damping": radiation.min_damping[1],
+        "excitation_error_of_peak": None
+        if excitation is None
+        else float(excitation.error[:6].max()),
+        "excitation_shift_s": None if excitation is None else excitation.shift,
+        "live_motion_error": None if live is None else [round(float(e), 3) for e in live.error],
+        "reduction_bound": linearised.reduction_bound,
+        "wave_heading_rad": linearised.headings,
+        "hub_height_m": model.structure.hub_height,
+        "hub_displacement": {n: float(arm) for n, arm in zip(names, hub, strict=True) if arm},
+        **_rotor_gain(model, linearised),
+        **_coefficients(linearised),
+    }
+
+
+def _group(column: str) -> str:
+    """Group that an input of the state space belongs to; none for signals of the rotor."""
+    if column in ("blade_pitch", "generator_torque"):
+        return "rotor"
+    if column == "live_elevation":
+        return "elevation"
+    if column in WINDS:
+        return "wind"
+    known = ("elevation", "wave_force", "platform_force", "tower_force", "point")
+    return next((group for group in known if column.startswith(group)), "")
+
+
+def _coefficients(linearised: Linearised) -> dict:
+    """Coefficients of a controlled rotor, and the factor on their wind over the wind speed."""
+    if (controlled := linearised.point.controlled) is None:
+        return {}
+    values = {k: np.asarray(v) for k, v in vars(controlled.performance(controlled.within)).items()}
+    kept = ("pitch", "tip_speed_ratio", "power", "thrust", "radius", "air_density")
+    factors = [(p.wind_speed, round(p.rotor_in_wind.wind_factor, 6)) for p in linearised.points]
+    return {
+        "rotor": {name: values[name].round(6).tolist() for name in kept},
+        "wind_factor": np.transpose(factors).tolist(),
+    }
+
+
+def _rotor_gain(model: Model, linearised: Linearised) -> dict:
+    """Amplitude of the wind over the rotor for that at the hub, by frequency."""
+    speed, rotor = linearised.case.wind_speed, linearised.point.rotor
+    if speed == 0 or rotor is None:
+        return {}
+    hertz = np.geomspace(1e-3, 1.0, 31)
+    gain = rotor_gain(nominal_wind(model, speed), rotor, 2 * np.pi * hertz)
+    return {
+        "rotor_gain_hz": [round(float(f), 5) for f in hertz],
+        "rotor_gain": [round(float(g), 4) for g in gain],
+    }

@@ -1,0 +1,411 @@
+"""The tables of an FMU from its solved load cases: sea, turbulence, periodic loads and rotor."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from itertools import compress, pairwise
+
+import numpy as np
+
+from fowtio.analysis.analyse import with_rotor
+from fowtio.analysis.excitation import batch_excitation
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.wind import turbulence_intensity, wind_grid
+from fowtio.errors import ModelError
+from fowtio.export.fmu.description import LARGEST_PART, SEAS
+from fowtio.export.fmu.omissions import jonswap_sea
+from fowtio.export.fmu.tables import (
+    DRIFT_TOP,
+    REPEAT_PERIOD,
+    SEA_TOP,
+    DragTable,
+    FmuRotor,
+    FmuTables,
+    NoiseTable,
+    PeriodicTable,
+    SeaTable,
+    TurbulenceTable,
+    drift_table,
+    rotor_table,
+)
+from fowtio.export.state_space.fit import SolvedCase, separation, solved_case, with_headings
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
+from model.dynamics.excitation import WIND_INPUTS, Excitation
+from model.environment.sea import SeaState
+from model.environment.wind import WindState
+from model.frequencies import band_edges
+from model.hydro.coefficients import HydroCoefficients, headings_cover
+from model.hydro.drag.drift_damping import damped
+from model.hydro.drag.linearisation import linear_drag_model
+from model.hydro.qtf import QTF
+from model.loads.channels import response_spectra
+from model.mooring.channels import is_tension
+from model.state_space.equations import LinearEquations, force_signals, froude_factor
+from model.state_space.line_drag import HIGH_PASS, LineDrag, line_drag
+from model.state_space.ports import WAVE_FORCES, load_port
+from model.state_space.reduction import Reduction
+from model.state_space.remainder import line_loads, missed_line_loads
+from model.state_space.tension_table import TensionTable, tension_table
+from model.state_space.wind_filter import averaging_filter
+from model.system.assemble import System, to_platform
+from model.system.response import Response, solve
+from model.turbine.structure.kinematics import ROOT_CHANNELS
+
+HEIGHTS = (0.0, 0.5, 1.0, 2.0, 4.0, 8.0)  # of the load case's waves, for which drag is solved
+MAX_HEIGHT = 20.0  # m
+SEA_STEP = (
+    0.025  # rad/s; the phase of the force on a column 50 m aside turns by 0.25 rad at 1 rad/s
+)
+HEADING_STEP = np.radians(10.01)  # largest interval between the headings of the sea table
+ELASTIC_PART = 0.025  # s; forces that are straight within it lose 2 % at 3 Hz, a second tower mode
+SERIES_STEP = 0.05  # s between the samples of the series that the FMU synthesises
+NOISE_TOP = 8.0  # Hz, below the Nyquist frequency of the series that the FMU synthesises
+WIND_BANDS = 200  # in geometric progression: they are 5 % wide
+# A mode with less damping is narrower than these bands. It gets four of its own, because the
+# spectrum can be steep there, on the flank of a rotor harmonic.
+_SHARP, _AROUND_SHARP = 0.02, 1 + 0.0125 * np.array([-1.5, -0.5, 0.5, 1.5])
+_NOMINAL_INTENSITY = 0.1  # of the table of a steady load case; the FMU scales it
+_FRACTIONS = (1.0, 0.5, 0.25, 0.05)  # of the following extent, tried in turn
+_BEYOND_REACH, _WIDEST = 1.5, 60.0  # extent of the table of tensions over the linear range; m
+
+
+def longest_part(point: OperatingPoint) -> float:
+    """Return the longest part [s] of a step. An elastic rotor in wind needs the shorter one."""
+    return ELASTIC_PART if point.system.linear_turbine.loads_blades else LARGEST_PART
+
+
+def hold_gain(omega: np.ndarray, point: OperatingPoint) -> np.ndarray:
+    """Return the gain (n,) with which the states receive loads that are straight in a part."""
+    return np.sinc(omega * longest_part(point) / (2 * np.pi)) ** 2
+
+
+def series_gain(omega: np.ndarray, point: OperatingPoint) -> np.ndarray:
+    """Return the mean gain (n,) of a cubic that gives a series at the ends of the parts."""
+    half = omega * SERIES_STEP / 2
+    midpoint = (9 * np.cos(half) - np.cos(3 * half)) / 8
+    return (1 + midpoint) / 2 if longest_part(point) < SERIES_STEP else np.ones(len(omega))
+
+
+def emphasis(omega: np.ndarray, point: OperatingPoint) -> np.ndarray:
+    """Return the factors (n,) on the turbulence that make up for both gains of an elastic rotor."""
+    resolved = (longest_part(point) < SERIES_STEP) & (omega <= 2 * np.pi * NOISE_TOP)
+    return 1 / np.where(resolved, hold_gain(omega, point) * series_gain(omega, point), 1.0)
+
+
+def inside_of(
+    solved: Sequence[SolvedCase],
+    reductions: Sequence[Reduction],
+    own: int,
+    groups: Collection[str],
+    reach: np.ndarray | None,
+    controller: bool,
+) -> FmuTables:
+    """Return all tables; that of the tensions covers a reach (6,) unless this is None."""
+    result, points = solved[own].result, [each.result.point for each in solved]
+    sea, rotor, measured = "sea" in groups, _rotor(points, own, controller), None
+    if "wind" in groups and result.point.rotor and (rotor is not None or len(points) > 1):
+        winds = [(nominal_wind(result.model, p.wind_speed), p.rotor) for p in points if p.rotor]
+        measured = np.stack([averaging_filter(wind, blades) for wind, blades in winds])
+    return FmuTables(
+        sea=_sea(solved[own]) if sea else None,
+        sea_noise=_sea_noise(result) if sea else None,
+        drag=_drag(result) if sea else None,
+        turbulence=_turbulence(solved, reductions, own) if "turbulence" in groups else None,
+        periodic=_periodic(solved),
+        rotor=rotor,
+        tension=None if reach is None else _tensions(points, own, reach),
+        line_drag=tuple(map(_line_drag, solved)) if result.response.lines is not None else None,
+        wind_filter=measured,
+    )
+
+
+def load_columns(inside: FmuTables, equations: LinearEquations) -> dict[str, str]:
+    """Return names and units of the loads on the platform and of those that the tables write."""
+    tables = (
+        inside.sea,
+        inside.periodic,
+        *(inside.turbulence.points[:1] if inside.turbulence else ()),
+    )
+    written = {column for table in tables if table is not None for column in table.columns}
+    others = {name: unit for name, unit in equations.loads.items() if name in written}
+    return force_signals(PLATFORM_DOFS) | others
+
+
+def with_sea_headings(solved: SolvedCase, headings: Sequence[float], *, sea: bool) -> SolvedCase:
+    """Append the wave loads of further headings [rad], and for an internal sea those of the data.
+
+    These loads lack the third-order part of the drag, which belongs to the waves of the load case.
+    """
+    result, known = solved.result, solved.waves.heading
+    added = np.union1d(headings, _sea_headings(result.model.hydro, result.case) if sea else [])
+    added = added[separation(added, known).min(axis=1) > 1e-9]
+    if not len(added):
+        return solved
+    spectra = with_headings(_first_order(result.response.excitation), added)
+    wide = _with_linear_drag(result, with_rotor(result.model, result.point, result.rotor), spectra)
+    waves = solved_case(result, solved.equations.outputs, wide).waves
+    return replace(solved, waves=solved.waves.joined(waves, range(len(known), len(waves.heading))))
+
+
+def _first_order(spectra: Excitation) -> Excitation:
+    """Return the spectra without the QTF, which belongs to their headings and wave height."""
+    return Excitation(**{name: getattr(spectra, name) for name in Excitation.__dataclass_fields__})
+
+
+def _with_linear_drag(result: LoadCaseResult, system: System, spectra: Excitation) -> Response:
+    drag = linear_drag_model(result.model.options.drag_model)
+    response = solve(system, result.point.mean, spectra, result.solver_settings, drag=drag)
+    if response.failure and not result.unresolved_peaks:  # these have their own alert
+        raise ModelError(f"load case {result.case.name!r}, FMU drag: {response.failure}")
+    return response
+
+
+def _subdivided(nodes: np.ndarray, step: float) -> np.ndarray:
+    """Return ascending nodes with equal intervals of at most `step` between them."""
+    gaps = (np.linspace(a, b, 1 + int(np.ceil((b - a) / step))) for a, b in pairwise(nodes))
+    return np.concatenate([nodes[:1], *(gap[1:] for gap in gaps)])
+
+
+def _sea_headings(hydro: HydroCoefficients, case: LoadCase) -> np.ndarray:
+    """Headings [rad] of the data and of the seas, closed to a full turn if they cover it."""
+    heading = hydro.heading
+    assert heading is not None  # a Model always has wave excitation
+    closed = len(heading) > 2 and np.all(headings_cover(hydro, np.linspace(-np.pi, np.pi, 73)))
+    if closed and heading[-1] - heading[0] < 2 * np.pi - 1e-6:
+        heading = np.append(heading, heading[0] + 2 * np.pi)
+    finer = _subdivided(heading, HEADING_STEP)
+    heading = finer[np.isin(finer, heading) | headings_cover(hydro, finer)]
+    own = heading[0] + (np.array([sea.heading for sea in case.seas]) - heading[0]) % (2 * np.pi)
+    between = (separation(own, heading).min(axis=1) > 1e-6) & (own < heading[-1])
+    return np.union1d(heading, own[between])
+
+
+def _sea(solved: SolvedCase) -> SeaTable:
+    """Table of the internal sea, at the start the load case's or a JONSWAP sea as high."""
+    result, waves, data = solved.result, solved.waves, solved.result.model.hydro.omega
+    first, *others = result.case.seas
+    none = SeaState(significant_height=0.0, peak_period=15.0, heading=first.heading)
+    nodes = np.union1d(data[data < 2 * np.pi * SEA_TOP], [0.0, 2 * np.pi * SEA_TOP])
+    if result.response.lines is not None:  # the grid of the load case resolves their resonances
+        nodes = np.union1d(nodes, waves.omega[waves.omega < nodes[-1]])
+    omega = np.unique(np.clip(_subdivided(nodes, SEA_STEP), *waves.omega[[0, -1]]))
+    heading, drift = _sea_headings(result.model.hydro, result.case), _damped_drift(result)
+    columns = separation(heading, waves.heading).argmin(axis=1)
+    return SeaTable(
+        omega=omega,
+        heading=heading,
+        columns=tuple(map(load_port, waves.names)),
+        force=np.stack([waves.at(omega, column) for column in columns]),
+        start=tuple(jonswap_sea(sea) for sea in (first, *(others[:1] or [none]))),
+        drift=drift_table(drift, first.heading),
+        drift_band=(0.0, 0.0) if drift is None else (drift.band[0], min(drift.band[1], DRIFT_TOP)),
+    )
+
+
+def _damped_drift(result: LoadCaseResult) -> QTF | None:
+    """Return the QTF with the contribution of drag in the load case."""
+    drift, drag = result.drift, result.response.drift_drag
+    return drift if drift is None or drag is None else damped(drift, result.case.sea.heading, drag)
+
+
+def incoherent_forces(response: Response) -> np.ndarray:
+    """Return the cross spectra (n, 6, 6) per rad/s of the platform forces that no input causes."""
+    rows = reindex(response.dynamic_stiffness, response.dofs, PLATFORM_DOFS, 1)
+    return rows @ response.incoherent @ rows.conj().swapaxes(1, 2)
+
+
+def spectral_factor(spectra: np.ndarray) -> np.ndarray:
+    """Return L (n, d, d) such that L Lᴴ is the non-negative part of cross spectra (n, d, d)."""
+    size = np.sqrt(np.abs(np.einsum("nii->ni", spectra)).max(axis=0)) + 1e-300
+    values, vectors = np.linalg.eigh(spectra / size[:, None] / size)
+    return size[:, None] * vectors * np.sqrt(np.maximum(values, 0.0))[:, None]
+
+
+def _sea_noise(result: LoadCaseResult) -> NoiseTable | None:
+    """Table of the incoherent forces beside the slow drift, which the waves themselves cause."""
+    omega, spectra, height = result.omega, incoherent_forces(result.response), _height(result.case)
+    if not (height and spectra.any()):
+        return None
+    if (drift := _damped_drift(result)) is not None:
+        slow = batch_excitation(result.point, [result.case], omega, [drift]).added_force
+        spectra = spectra if slow is None else spectra - slow[0]
+    edges = band_edges(omega) / (2 * np.pi)
+    count = np.searchsorted(edges[1:], NOISE_TOP)
+    factor = np.sqrt(2 * np.pi) * spectral_factor(spectra[:count]).swapaxes(1, 2)
+    return NoiseTable(columns=WAVE_FORCES, edges=edges[: count + 1], factor=factor, scale=height)
+
+
+def _height(case: LoadCase) -> float:
+    """Significant height of all seas of a load case that the FMU has inside [m]."""
+    heights = [sea.significant_height or 0.0 for sea in case.seas[: len(SEAS)]]
+    return float(np.hypot.reduce(heights))
+
+
+def _drag(result: LoadCaseResult) -> DragTable | None:
+    """Table of the drag in lower and higher waves of the same spectrum, with quasi-static lines."""
+    height, drive = _height(result.case), _first_order(result.response.excitation)
+    if height == 0 or not np.any(result.response.drag_damping):
+        return None
+    system = with_rotor(result.model, result.point, result.rotor)
+    system = replace(system, mooring=system.mooring and replace(system.mooring, dynamics=None))
+    factors = [f for f in HEIGHTS if f <= 1 or f * height <= MAX_HEIGHT]
+    seas = (replace(drive, wave_spectrum=drive.wave_spectrum * f**2) for f in factors)
+    damping = np.stack([_with_linear_drag(result, system, sea).drag_damping for sea in seas])
+    change = damping - damping[factors.index(1.0)]
+    return DragTable(height=height * np.array(factors), damping=change, reference=height)
+
+
+def nominal_wind(model: Model, speed: float) -> WindState:
+    """Return the turbulent wind of a study at a mean speed [m/s], with a nominal intensity."""
+    return WindState(
+        mean_speed=speed,
+        hub_height=model.structure.hub_height,
+        spectrum="kaimal" if model.options.wind_spectrum == "api" else model.options.wind_spectrum,
+        averaging=model.options.wind_averaging,
+        turbulence_intensity=_NOMINAL_INTENSITY,
+    )
+
+
+def turbulent_loads(reduction: Reduction, spectra: Excitation) -> np.ndarray:
+    """Return the loads (n, q + c, r) of the wind inputs, beyond what the input "wind" causes."""
+    equations, omega = reduction.equations, spectra.omega
+    steady = np.tile(equations.steady_wind_loads + 0j, (len(omega), 1, 1))
+    loads = steady.copy()
+    if spectra.wind_loads is not None:
+        turbine = equations.system.linear_turbine
+        forces = reindex(
+            spectra.wind_loads[:, : len(turbine.dofs)], turbine.dofs, equations.dofs, 1
+        )
+        loads = np.hstack([forces, np.moveaxis(equations.outputs.to_wind(spectra), -1, 0)])
+    if reduction.remainder is not None and line_loads(equations).any():
+        acting = loads.copy()
+        acting[..., 0] += equations.rotor_loads(omega)[..., 0] if equations.rotor else 0.0
+        loads = loads + missed_line_loads(equations, reduction.remainder, omega, acting)
+    if reduction.wind_lag is not None:
+        steady += reduction.wind_lag(omega)
+    loads[..., 0] -= steady[..., 0]
+    return loads
+
+
+def _turbulence(
+    solved: Sequence[SolvedCase], reductions: Sequence[Reduction], own: int
+) -> TurbulenceTable:
+    """Table of the turbulence, whose bands hold whole lines and the variances of the analysis."""
+    omega = solved[own].result.omega
+    top = min(NOISE_TOP, omega[-1] / (2 * np.pi)) * REPEAT_PERIOD
+    modes = solved[own].result.point.modes
+    sharp = modes.frequency[modes.damping_ratio < _SHARP] / (2 * np.pi) * REPEAT_PERIOD
+    lines = np.r_[np.geomspace(1, top, WIND_BANDS), np.outer(sharp, _AROUND_SHARP).ravel()]
+    lines = np.unique(np.round(np.clip(lines, 1, top)))
+    grid = np.r_[omega[0], 2 * np.pi * lines[1:] / REPEAT_PERIOD]
+    edges = np.r_[0.0, np.floor((lines[1:] + lines[:-1]) / 2), lines[-1]] + 0.5
+    density = np.diff(band_edges(grid)) / np.diff(edges / REPEAT_PERIOD)
+    factors, scales = [], []
+    for each, reduction in zip(solved, reductions, strict=True):
+        point, intensity = _in_turbulence(each.result)
+        spectra = point.excitation(grid, [SeaState(kind="still")])
+        loads = turbulent_loads(reduction, spectra).swapaxes(1, 2)
+        wind = np.tile(np.eye(loads.shape[1], 1), (len(grid), 1, 1))
+        size = np.sqrt(spectra.stacked()[len(spectra.heading) :] * density).T
+        size *= emphasis(grid, point)[:, None]
+        factors.append(np.dstack([wind, loads]) * size[..., None])
+        scales.append(intensity * point.wind_speed)
+    used = np.any([factor.any(axis=(0, 1)) for factor in factors], axis=0)
+    columns = tuple(compress(("wind", *map(load_port, reductions[own].equations.loads)), used))
+    sources = max(WIND_INPUTS, *(factor.shape[1] for factor in factors))
+    tables = (
+        NoiseTable(
+            columns=columns,
+            edges=edges / REPEAT_PERIOD,
+            factor=np.pad(factor[..., used], [(0, 0), (0, sources - factor.shape[1]), (0, 0)]),
+            scale=scale,
+        )
+        for factor, scale in zip(factors, scales, strict=True)
+    )
+    result = solved[own].result
+    return TurbulenceTable(
+        points=tuple(tables), intensity=turbulence_intensity(result.case, result.model.options)
+    )
+
+
+def _in_turbulence(result: LoadCaseResult) -> tuple[OperatingPoint, float]:
+    """Return the operating point with its turbulence or a nominal one, and the intensity."""
+    point, model = result.point, result.model
+    if intensity := turbulence_intensity(result.case, model.options):
+        return point, intensity
+    wind, system = nominal_wind(model, point.wind_speed), point.system
+    turbine = system.linear_turbine.in_turbulence(wind, wind_grid(point.structure, result.settings))
+    system = replace(system, linear_turbine=turbine)
+    return replace(point, wind=wind, system=system), _NOMINAL_INTENSITY
+
+
+def _periodic(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
+    """Table of the periodic loads of a rotor that turns, up to `NOISE_TOP`."""
+    turbines = [case.equations.system.linear_turbine for case in solved]
+    speed = np.array([turbine.matrices.rotor_speed for turbine in turbines])
+    if not (speed.all() and all(turbine.rotates for turbine in turbines)):
+        return None
+    orders, amplitudes = turbines[0].periodic[0], []
+    for each, turbine in zip(solved, turbines, strict=True):
+        equations, rows = each.equations, turbine.periodic[1].T
+        forces = reindex(rows[: len(turbine.dofs)], turbine.dofs, equations.dofs, 0)
+        loads = np.vstack([forces, equations.outputs.of_turbine(rows)]).T
+        if "rotor_speed" not in equations.moving and "rotor_speed" in equations.dofs:
+            k = equations.dofs.index("rotor_speed")  # its ripple has inertial loads
+            by_rate = np.append(-equations.damping[:, k], equations.outputs.velocity[:, k])
+            loads = loads + np.outer(
+                1j * orders * turbine.matrices.rotor_speed * loads[:, k], by_rate
+            )
+        frequency = np.minimum(orders * abs(turbine.matrices.rotor_speed), 2 * np.pi * NOISE_TOP)
+        amplitudes.append(loads / hold_gain(frequency, each.result.point)[:, None])
+    amplitude, resolved = np.stack(amplitudes), orders * np.abs(speed).max() < 2 * np.pi * NOISE_TOP
+    used, cyclic = np.ravel(amplitude.any(axis=(0, 1))), solved[0].result.point.cyclic.names
+    return PeriodicTable(
+        columns=tuple(compress(map(load_port, solved[0].equations.loads), used)),
+        orders=orders[resolved],
+        amplitude=amplitude[:, resolved][..., used],
+        speed=speed,
+        blade=tuple(zip(ROOT_CHANNELS, cyclic[::2], cyclic[1::2], strict=False)),
+    )
+
+
+def _rotor(points: Sequence[OperatingPoint], own: int, controller: bool) -> FmuRotor | None:
+    """Rotor of a turbine whose deck has a controller; None for another."""
+    if (controlled := points[own].controlled) is None:
+        return None
+    return rotor_table(
+        [point.rotor_in_wind for point in points],
+        [point.wind_speed for point in points],
+        controlled.performance(controlled.within),
+        controller=controller,
+        step=longest_part(points[own]),
+    )
+
+
+def _tensions(points: Sequence[OperatingPoint], own: int, reach: np.ndarray) -> TensionTable:
+    means = np.array([to_platform(point.system, point.mean.offset) for point in points])
+    beyond = np.minimum(_BEYOND_REACH * reach[:2], _WIDEST)
+    table = partial(tension_table, points[own].system, points[own].mean, list(means - means[own]))
+    for fraction in _FRACTIONS[:-1]:
+        with suppress(ValueError):  # short lines do not reach its corners
+            return table(fraction * beyond)
+    return table(_FRACTIONS[-1] * beyond)
+
+
+def _line_drag(solved: SolvedCase) -> LineDrag:
+    channels, result = solved.channels, solved.result
+    moored = is_tension(solved.equations.outputs.names)
+    return line_drag(
+        tuple(compress(channels.names, moored)),
+        channels.nonlinearity[moored],
+        result.omega,
+        np.maximum(response_spectra(channels, result.response)[:, moored], 0.0),
+        HIGH_PASS * froude_factor(result.model.hydro),
+    )

@@ -1,0 +1,367 @@
+"""The state spaces of an FMU: one for each wind speed, in the sea of one load case."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+import numpy as np
+
+from fowtio.alerts import require_plausible
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.load_case import SAME_SPEED, LoadCase
+from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints, assemble_model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.errors import ModelError
+from fowtio.export.fmu.description import GROUPS
+from fowtio.export.fmu.inside import inside_of, load_columns, with_sea_headings
+from fowtio.export.fmu.omissions import has_waves, jonswap_sea
+from fowtio.export.fmu.tables import FmuTables
+from fowtio.export.state_space.fit import (
+    SolvedCase,
+    check_headings,
+    fitting_settings,
+    separation,
+    solved_case,
+)
+from fowtio.results.checks import assembly_alerts, require_stable
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
+from model.environment.sea import wave_spectrum
+from model.loads.channels import LinearOutputs, join_outputs
+from model.loads.sections import anchor_tensions
+from model.state_space import ports
+from model.state_space.excitation import ExcitationFit, fit_live_force
+from model.state_space.exciting_drag import (
+    drag_growth,
+    grown_filter,
+    growth_ports,
+    with_exciting_drag,
+)
+from model.state_space.ports import DEVIATIONS, WAVE_FORCES, ConnectionPoint, Port
+from model.state_space.reduction import WAVE_STEP, Reduction
+from model.state_space.sensitivity import fitting_frequencies
+from model.state_space.state_space import StateSpace, reduce_balanced
+from model.system.assemble import to_platform
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Linearised:
+    """The model of an FMU at k operating points, in ascending order of wind speed.
+
+    Attributes
+    ----------
+    solved : (k,) tuple of SolvedCase
+        The load case at each wind speed, as `fowtio run` solves it.
+    own : int
+        Index of the load case itself. Its wave loads have all headings of the FMU.
+    groups : tuple of str
+        Of the inputs.
+    columns : dict of str to int
+        Index among these headings, by the name of each elevation input.
+    reductions : (k,) tuple of Reduction
+    linear : (k,) tuple of StateSpace
+        With the moorings as the load case has linearised them.
+    spaces : (k,) tuple of StateSpace
+        Those of the FMU, which leave the static tensions to their table, or have no moorings.
+    inside : FmuTables
+    reach : (6,) array
+        Largest deviations of the platform for which the model is nearly linear.
+    reduction_bound : float
+        Largest error bound of the balanced reductions, 0 without.
+    """
+
+    solved: tuple[SolvedCase, ...]
+    own: int
+    groups: tuple[str, ...]
+    columns: dict[str, int]
+    reductions: tuple[Reduction, ...]
+    linear: tuple[StateSpace, ...]
+    spaces: tuple[StateSpace, ...]
+    inside: FmuTables
+    reach: np.ndarray
+    reduction_bound: float
+
+    @property
+    def result(self) -> LoadCaseResult:
+        """The analysis of the load case."""
+        return self.solved[self.own].result
+
+    @property
+    def case(self) -> LoadCase:
+        """The load case that gives the sea and the start values."""
+        return self.result.case
+
+    @property
+    def point(self) -> OperatingPoint:
+        """The operating point of the load case."""
+        return self.result.point
+
+    @property
+    def points(self) -> tuple[OperatingPoint, ...]:
+        """All operating points."""
+        return tuple(each.result.point for each in self.solved)
+
+    @property
+    def reduction(self) -> Reduction:
+        """That of the load case, whose fits of radiation and wave loads all others share."""
+        return self.reductions[self.own]
+
+    @property
+    def headings(self) -> list[float]:
+        """Headings of the waves of Wave.Elevation, Wave.Elevation2, ... [rad]."""
+        return self.solved[self.own].waves.heading[list(self.columns.values())].tolist()
+
+
+def linearise(
+    assembly: OperatingPoints,
+    state: str | None = None,
+    *,
+    inputs: Sequence[str] | None = None,
+    controller: bool = True,
+    points: Mapping[str, Sequence[float]] | None = None,
+    headings: Sequence[float] = (),
+    wind_speeds: Sequence[float] | None = None,
+    moorings: bool = True,
+    order: int | None = None,
+) -> Linearised:
+    """Reduce the model about one of its load cases; see `export_fmu` for arguments and errors."""
+    case = _default_case(assembly.cases) if state is None else assembly.named_case(state)
+    if order is not None and order < 1:
+        raise ModelError(f"the order is {order}; expected 1 or more states")
+    attached = [_connection(name, position) for name, position in (points or {}).items()]
+    groups = _groups(assembly.point_of(case), case, inputs, controller)
+    if not (groups or attached or not moorings):
+        raise ModelError(f"nothing would act on the FMU; the inputs are {', '.join(GROUPS)}")
+    headings = tuple(headings) or (case.sea.heading,)
+    check_headings(assembly.model.hydro, headings)
+    require_plausible(assembly_alerts(assembly), case.name)
+    cases = _cases(assembly, case, groups, wind_speeds)
+    solved = _solved(assembly, cases, dynamic_lines=moorings and has_waves(case))
+    own = cases.index(case)
+    solved[own] = with_sea_headings(solved[own], headings, sea="sea" in groups)
+    if len(cases) > 1:
+        solved[own] = replace(solved[own], waves=with_exciting_drag(solved[own].waves))
+    growth = [_drag_growth(each, solved[own]) for each in solved]
+    indices = separation(headings, solved[own].waves.heading).argmin(axis=1).tolist()
+    columns = {f"elevation_{k + 1}" if k else "elevation": index for k, index in enumerate(indices)}
+    reductions = _reductions(solved, own, columns, growth, elevations="elevation" in groups)
+    solved[own] = replace(solved[own], waves=reductions[own].waves)
+    point = solved[own].result.point
+    held = point.system.mooring if moorings else None
+    reach = ports.linear_range(held, point.mean, PLATFORM_DOFS)
+    inside = inside_of(solved, reductions, own, groups, reach if held else None, controller)
+    loads = load_columns(inside, reductions[own].equations)
+    load_ports = [Port(name=ports.load_port(n), unit=u, acts={n: 1.0}) for n, u in loads.items()]
+    reduced = []
+    for each, fits, factors in zip(solved, reductions, growth, strict=True):
+        drag_ports = growth_ports(factors) if inside.sea and len(cases) > 1 else []
+        load_inputs = [*load_ports, *drag_ports]
+        space = _space(each.result, fits, point, groups, load_inputs, attached, moorings)
+        reduced.append(_reduced(space, order))
+    linear, bounds = zip(*reduced, strict=True)
+    spaces = [
+        _with_moorings(linear[k], solved[k].result, point, inside, k) for k in range(len(cases))
+    ]
+    return Linearised(
+        solved=tuple(solved),
+        own=own,
+        groups=groups,
+        columns=columns,
+        reductions=tuple(reductions),
+        linear=linear,
+        spaces=tuple(spaces),
+        inside=inside,
+        reach=reach,
+        reduction_bound=max(bounds),
+    )
+
+
+def _operates(case: LoadCase) -> bool:
+    return case.wind_speed > 0 and case.parked is None
+
+
+def _default_case(cases: Sequence[LoadCase]) -> LoadCase:
+    """Return the first load case in operation, or else in wind, or else the first."""
+    return max(cases, key=lambda case: (_operates(case), case.wind_speed > 0))
+
+
+def _groups(
+    point: OperatingPoint, case: LoadCase, inputs: Sequence[str] | None, controller: bool
+) -> tuple[str, ...]:
+    """Return the groups of inputs; raise ModelError for a requested one that cannot be given."""
+    reasons = {}
+    if point.controlled is None:
+        reasons["rotor"] = "has no controlled rotor; that needs a deck with its controller"
+    elif controller:
+        reasons["rotor"] = "has the deck's controller inside; add --controller none"
+    if point.rotor is None:
+        reasons["turbulence"] = "has no rotor that samples the wind"
+    if case.wind_speed == 0:
+        remedy = "has no wind; choose a load case in wind with --state"
+        reasons = dict.fromkeys(("wind", "turbulence", "rotor"), remedy)
+    for group in inputs or ():
+        if group in reasons:
+            raise ModelError(
+                f"the inputs {group!r} cannot be given: load case {case.name!r} {reasons[group]}"
+            )
+    wanted = GROUPS if inputs is None else inputs
+    return tuple(group for group in GROUPS if group in wanted and group not in reasons)
+
+
+def _cases(
+    assembly: OperatingPoints,
+    own: LoadCase,
+    groups: Collection[str],
+    speeds: Sequence[float] | None,
+) -> list[LoadCase]:
+    """Return the load case at each wind speed, with the study's turbulence at that speed."""
+    varies = _operates(own) and ("wind" in groups or "turbulence" in groups)
+    if speeds and not varies:
+        raise ModelError(
+            "wind speeds need a load case in operation and the inputs wind or turbulence; the load "
+            f"case is {own.name!r} and the inputs are {', '.join(groups)}"
+        )
+    if not all(0 < speed < np.inf for speed in speeds or ()):
+        raise ModelError(f"the wind speeds are {speeds}; expected positive numbers in m/s")
+    known = {c.wind_speed: c.turbulence for c in reversed(assembly.cases) if _operates(c)}
+    speeds = [*known, *assembly.model.wind_speeds] if speeds is None else speeds
+    cases = [own]
+    for speed in speeds if varies else ():
+        if speed > 0 and all(abs(speed - case.wind_speed) >= SAME_SPEED for case in cases):
+            turbulence = known.get(speed, own.turbulence)
+            cases.append(
+                replace(own, name=f"{speed:g} m/s", wind_speed=speed, turbulence=turbulence)
+            )
+    return sorted(cases, key=lambda case: case.wind_speed)
+
+
+def _solved(
+    assembly: OperatingPoints, cases: Sequence[LoadCase], dynamic_lines: bool
+) -> list[SolvedCase]:
+    """Analyse the load cases, with the lines as they are or else as quasi-static."""
+    model, settings = assembly.model, fitting_settings(assembly.settings)
+    if not dynamic_lines and model.mooring is not None and model.mooring.dynamics is not None:
+        model = replace(model, mooring=replace(model.mooring, dynamics=None))
+        assembly = assemble_model(model, cases, settings)
+    out = []
+    for result in solve_cases(replace(assembly, settings=settings), cases):
+        require_stable(result.point, result.response, result.case.name)
+        out.append(solved_case(result, fitted_channels(result.point), result.response))
+    return out
+
+
+def fitted_channels(point: OperatingPoint) -> LinearOutputs:
+    """Return the channels of `run`, the cyclic root moments and the anchor tensions."""
+    parts = [point.cyclic]
+    if point.mean.mooring is not None and "T_a[1]" not in point.outputs.names:
+        parts.append(anchor_tensions(point.system, point.mean.mooring))
+    joined = join_outputs([point.outputs, *parts])
+    return replace(joined, depth=point.outputs.depth, gravity=point.outputs.gravity)
+
+
+def _drag_growth(solved: SolvedCase, reference: SolvedCase) -> np.ndarray:
+    spectrum = solved.result.response.excitation.wave_spectrum
+    return drag_growth(solved.waves, reference.waves, spectrum)
+
+
+def _reductions(
+    solved: Sequence[SolvedCase],
+    own: int,
+    columns: Mapping[str, int],
+    growth: Sequence[np.ndarray],
+    *,
+    elevations: bool,
+) -> list[Reduction]:
+    """Fit radiation and wave loads in the load case, and all other forces at each wind speed."""
+    first = solved[own].reduced(columns, elevations=elevations, jointly=False)
+    if first.excitation:
+        live = _live_elevation(solved[own], columns["elevation"])
+        fits = {"elevation": first.excitation["elevation"], "live_elevation": live}
+        first = replace(first, excitation={**fits, **first.excitation})
+    out = []
+    for k, each in enumerate(solved):
+        main = int(each.result.response.excitation.wave_spectrum.sum(axis=1).argmax())
+        filters = {name: grown_filter(fit, growth[k]) for name, fit in first.excitation.items()}
+        like = replace(first, excitation=filters)
+        out.append(like if k == own else each.reduced({"elevation": main}, like=like))
+    return out
+
+
+def _live_elevation(solved: SolvedCase, column: int) -> ExcitationFit:
+    equations, result = solved.equations, solved.result
+    data, natural = result.model.hydro.omega, result.point.modes.frequency
+    omega = fitting_frequencies(equations, data, natural, WAVE_STEP)
+    motion = equations.responses(omega)[0][..., : len(equations.dofs)]
+    compliance = reindex(motion, equations.dofs, PLATFORM_DOFS, 1, 2)
+    spectrum = wave_spectrum(jonswap_sea(result.case.sea), omega)
+    return fit_live_force(solved.waves.on_platform(), column, omega, spectrum, compliance)
+
+
+def _space(
+    result: LoadCaseResult,
+    reduction: Reduction,
+    reference: OperatingPoint,
+    groups: Collection[str],
+    loads: Sequence[Port],
+    attached: Sequence[ConnectionPoint],
+    moorings: bool,
+) -> StateSpace:
+    """Return the state space of one operating point, whose inputs include given loads."""
+    point, equations = result.point, reduction.equations
+    system, mean = point.system, point.mean
+    if not moorings and system.mooring is not None and mean.mooring is not None:
+        attached = [*attached, *ports.fairlead_points(system.mooring, mean.mooring)]
+        system = replace(system, mooring=None)
+    inputs = [Port(name=name, unit="m", acts={name: 1.0}) for name in reduction.excitation]
+    inputs += loads
+    inputs += ports.wind_ports(point.wind_speed) if point.wind_speed else []
+    if point.controlled is not None:
+        inputs += ports.rotor_ports(system, mean, point.controlled.rotor)
+    inputs += ports.force_ports(
+        equations, point.structure, point.turbine_channels, groups, attached
+    )
+    outputs = ports.kinematic_outputs(system, mean, point.structure, attached, equations.outputs)
+    offset = mean.offset - reindex(reference.mean.offset, reference.system.dofs, system.dofs)
+    space = ports.floater_space(reduction, inputs, outputs, offset)
+    if point.controlled is None:
+        return space
+    return ports.with_thrust_slope(space, point.rotor_in_wind.tangent.plant)
+
+
+def _reduced(space: StateSpace, order: int | None) -> tuple[StateSpace, float]:
+    """The system with at most `order` states, and the error bound."""
+    if order is None:
+        return space, 0.0
+    try:
+        space, _, bound = reduce_balanced(space, order)
+    except ValueError as error:
+        raise ModelError(str(error)) from None
+    return space, bound
+
+
+def _with_moorings(
+    space: StateSpace, result: LoadCaseResult, reference: OperatingPoint, inside: FmuTables, k: int
+) -> StateSpace:
+    """Leave the nonlinear tensions of point k to their tables, or else remove the moorings."""
+    point, averaged = result.point, result.response.restoring
+    mooring, static = point.system.mooring, point.mean.mooring
+    if averaged is None or mooring is None or static is None:
+        return space
+    if inside.tension is None:
+        kept = ports.lever_stiffness(mooring, static)
+        return space.fed_back(WAVE_FORCES, DEVIATIONS, averaged.stiffness - kept)
+    space = inside.line_drag[k].filtered(space) if inside.line_drag else space
+    here, origin = (to_platform(p.system, p.mean.offset) for p in (point, reference))
+    drift = averaged.mean - here
+    return inside.tension.complement(space, here - origin, drift, averaged.covariance)
+
+
+def _connection(name: str, position: Sequence[float]) -> ConnectionPoint:
+    if not re.fullmatch(r"[A-Za-z]\w*", name) or len(position) != 3:
+        raise ModelError(
+            f"point {name!r} at {tuple(position)}: expected a name of letters and digits and x, y,"
+            " z in m"
+        )
+    return ConnectionPoint(name=name, position=np.array(position, dtype=float), force=np.zeros(3))

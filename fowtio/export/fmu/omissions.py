@@ -1,0 +1,92 @@
+"""What an FMU simplifies in the model of its load case."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from fowtio.alerts import INFO, WARNING, Alert
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.export.fmu.description import SEAS
+from model.environment.sea import SeaState
+
+
+def jonswap_sea(sea: SeaState) -> SeaState:
+    """Return a JONSWAP sea unchanged, and for any other a JONSWAP sea of the same height."""
+    if sea.kind in ("jonswap", "pierson_moskowitz"):
+        return sea
+    return SeaState(
+        kind="jonswap",
+        significant_height=sea.significant_height or 0.0,
+        peak_period=sea.peak_period or 10.0,
+        heading=sea.heading,
+        spreading=sea.equivalent_spreading,
+        low_cutoff=sea.low_cutoff,
+        high_cutoff=sea.high_cutoff,
+    )
+
+
+def fits_internal_sea(seas: Collection[SeaState]) -> bool:
+    """Return whether the JONSWAP spectra of an FMU can represent seas, none of which is still."""
+    return len(seas) <= len(SEAS) and all(jonswap_sea(sea) is sea for sea in seas)
+
+
+def has_waves(case: LoadCase) -> bool:
+    """Return whether a load case has waves. Without their drag, dynamic lines are undamped."""
+    return any(sea.kind != "still" and sea.significant_height != 0 for sea in case.seas)
+
+
+def omission_alerts(
+    model: Model, result: LoadCaseResult, groups: Collection[str]
+) -> Iterator[Alert]:
+    """Yield what an FMU with some groups of inputs omits; its check does not measure this."""
+    if not has_waves(result.case):
+        yield from _still_water(model, result, groups)
+    for severity, text in (*_in_waves(result, groups), *_in_forces(result, groups)):
+        remedy = "Take design loads from fowtio run." if severity == WARNING else ""
+        message = f"The FMU {text}."
+        yield Alert(severity=severity, code="fmu_omission", message=message, remedy=remedy)
+
+
+def _still_water(model: Model, result: LoadCaseResult, groups: Collection[str]) -> Iterator[Alert]:
+    viscous = result.point.system.drag.factor.any() or result.point.system.quadratic_damping.any()
+    driven = {"sea", "elevation", "wave_force"} & set(groups)
+    lacks = ["the viscous damping of a sea"] if driven and viscous else []
+    if model.mooring and model.mooring.dynamics is not None:
+        lacks.append("the line dynamics")
+    if lacks:
+        yield Alert(
+            severity=WARNING,
+            code="fmu_omission",
+            message=f"The FMU lacks {' and '.join(lacks)}, because load case {result.case.name!r} "
+            "has no waves in which to linearise the drag.",
+            remedy="Export a load case with a typical sea (--state) for simulations in waves.",
+        )
+
+
+def _in_waves(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple[str, str]]:
+    seas, internal = [sea for sea in result.case.seas if sea.kind != "still"], "sea" in groups
+    if result.drift is not None or result.model.sum_forces is not None:
+        severity = INFO if internal else WARNING
+        yield severity, "applies no second-order forces to waves from its inputs"
+    if internal and not fits_internal_sea(seas):
+        yield WARNING, f"represents the sea of the load case by at most {len(SEAS)} JONSWAP spectra"
+    if internal and any(sea.equivalent_spreading != sea.spreading for sea in seas):
+        yield WARNING, "replaces the range of wave directions by an equivalent spreading over 360°"
+    if internal and any(sea.on_current for sea in seas):
+        yield WARNING, "omits the effect of the current on the wave spectrum"
+
+
+def _in_forces(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple[str, str]]:
+    point, turbine = result.point, result.point.system.linear_turbine
+    forces = [] if result.model.mooring is None else ["the mooring stiffness"]
+    if result.response.lines is not None:
+        forces.append("the forces of the dynamic lines")
+    forces += [f"the force {force.name!r}" for force in result.model.forces]
+    if forces:
+        yield INFO, f"keeps {', '.join(forces)} as linearised in the sea of its load case"
+    if point.wind is not None and "turbulence" not in groups:
+        yield WARNING, "has no turbulence inside, so it lacks the loads of rotational sampling"
+    if turbine.rotates and not turbine.matrices.rotor_speed:
+        yield INFO, "has the root moments of the resting rotor as means over its blades"

@@ -1,0 +1,210 @@
+"""An FMU as the named arrays of templates/fmu/model.h, and the data file that holds them."""
+
+from __future__ import annotations
+
+import struct
+import zlib
+from collections.abc import Iterable, Mapping, Sequence
+
+import numpy as np
+from numpy.typing import ArrayLike
+
+from fowtio.errors import ModelError
+from fowtio.export.fmu.description import MEASURED_WIND, SEAS, WIND_MEMORY, Description, FmuVariable
+from fowtio.export.fmu.runtime.rotor_arrays import grouped, rotor_arrays
+from fowtio.export.fmu.tables import (
+    DRIFT_STEP,
+    REPEAT_PERIOD,
+    SEA_TOP,
+    DragTable,
+    NoiseTable,
+    PeriodicTable,
+    SeaTable,
+)
+from model.state_space.line_drag import LineDrag
+from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS, WAVE_FORCES
+from model.state_space.state_space import ModalForm
+from model.state_space.tension_table import OFFSETS, TensionTable
+
+# The order of these names is that of the enumerations in model.h.
+KINDS = ("time", "input", "parameter", "integer", "constant", "output", "state", "derivative")
+EXTRA_STATES = ("Wind", "PointWind1", "PointWind2", "RotorSpeed", "Azimuth", "Wake1", "Wake2")
+NAMED_PARAMETERS = (
+    "Settings.InputInterpolation",
+    "Wind.MeanOffset",
+    "Wind.TurbulenceIntensity",
+    "Wind.GradientIntensity",
+    "Wind.Seed",
+    "Rotor.PeriodicLoads",
+)
+PLAIN_INPUT, WAVE_INPUT, WIND_INPUT, CONTROL_INPUT = range(4)
+UNBOUNDED = 1e300
+DATA_FILE = "resources/model.bin"
+MAGIC = b"fowtio\0\1"  # the last byte is the version of the format
+RANK = 5
+
+
+def model_arrays(d: Description) -> dict:
+    """Return all arrays of a model by name."""
+    inside, limited = d.inside, d.reach is not None
+    out = {
+        "wind_speed": d.wind_speed,
+        "column_start": d.column_start,
+        "sensor": _positions(d.rows, (*SENSED_ROWS, *DRAG_VELOCITIES)),
+        "extras": len(d.extra_states),
+        "extra": _positions(d.extra_states, EXTRA_STATES),
+        "linear": d.linear,
+        "part": d.part,
+        "period": REPEAT_PERIOD,
+        "range.column": _positions(d.columns, ["in_range"]),
+        "range.reach": [] if d.reach is None else np.minimum(d.reach, UNBOUNDED),
+        "range.deviation": [d.rows.index(name) for name in DEVIATIONS if limited],
+    }
+    for k, point in enumerate(d.points):
+        out |= grouped(f"point{k}", _modal(point))
+    out |= _variables(d) | _wind(d)
+    for group, table, arrays in (
+        ("sea", inside.sea, _sea),
+        ("sea_noise", inside.sea_noise, _noise),
+        ("drag", inside.drag, _drag),
+        ("tension", inside.tension, _tension),
+        ("line_drag", inside.line_drag, _line_drag),
+        ("periodic", inside.periodic, _periodic),
+    ):
+        out |= {} if table is None else grouped(group, arrays(d, table))  # type: ignore[arg-type]
+    return out if inside.rotor is None else out | rotor_arrays(inside.rotor, d.columns)
+
+
+def _positions(names: Sequence[str], wanted: Iterable[str]) -> list[int]:
+    """Return the index of each wanted name, -1 for one that is missing."""
+    return [names.index(name) if name in names else -1 for name in wanted]
+
+
+def _modal(m: ModalForm) -> Mapping:
+    kept = ("real", "decay", "frequency", "start", "mean", "c", "d", "shared", "shared_mean")
+    return {name: getattr(m, name) for name in kept} | {"b": m.b.T, "initial": m.initial.T}
+
+
+def _parameters(d: Description) -> dict[str, FmuVariable]:
+    """Return the real parameters, then the integers, which the runtime stores together."""
+    return {v.name: v for v in d.of_kind("parameter") + d.of_kind("integer")}
+
+
+def _variables(d: Description) -> dict:
+    inputs, names, parameters = d.of_kind("input"), list(_parameters(d)), _parameters(d).values()
+    reals = len(d.of_kind("parameter"))
+    return {
+        "variable.kind": [KINDS.index(v.kind) for v in d.variables],
+        "variable.index": [v.index + reals * (v.kind == "integer") for v in d.variables],
+        "constant": [v.start for v in d.of_kind("constant")],
+        "input.start": [v.start for v in inputs],
+        "input.column": d.input_column,
+        "input.role": [_role(v.name, d.columns[d.input_column[v.index]]) for v in inputs],
+        "parameter.start": [v.start for v in parameters],
+        "parameter.low": [-UNBOUNDED if v.low is None else v.low for v in parameters],
+        "parameter.high": [UNBOUNDED if v.high is None else v.high for v in parameters],
+        "parameter.tunable": [v.tunable for v in parameters],
+        "parameter.named": _positions(names, NAMED_PARAMETERS),
+        "parameter.initial": [k for k, name in enumerate(names) if name.startswith("Initial.")],
+    }
+
+
+def _role(name: str, column: str) -> int:
+    if name.startswith("Wave."):
+        return WAVE_INPUT
+    if column in ("wind", MEASURED_WIND):
+        return WIND_INPUT
+    return CONTROL_INPUT if column in ("blade_pitch", "generator_torque") else PLAIN_INPUT
+
+
+def _wind(d: Description) -> dict:
+    out: dict = {"wind.column": _positions(d.columns, ["wind"]), "wind.memory": WIND_MEMORY}
+    if d.inside.wind_filter is not None:
+        out["wind.filter"] = d.inside.wind_filter.T
+        out["wind.measured"] = d.input_column.index(d.columns.index(MEASURED_WIND))
+    for k, table in enumerate(d.inside.turbulence.points if d.inside.turbulence else ()):
+        out |= grouped(f"turbulence{k}", _noise(d, table))
+    return out
+
+
+def _sea(d: Description, sea: SeaTable) -> dict:
+    """The elevation is one more load, with the transfer function 1."""
+    names = list(_parameters(d))
+    return {
+        "first": [names.index(f"{name}.Hs") for name in SEAS],
+        "seed": names.index("Sea.Seed"),
+        "heading": sea.heading,
+        "omega": sea.omega,
+        "column": [d.columns.index(name) for name in (*sea.columns, "sea_elevation")],
+        "force": np.dstack([sea.force, np.ones(sea.force.shape[:2], dtype=complex)]),
+        "drift": sea.drift + 0j,
+        "drift_band": sea.drift_band,
+        "drift_step": DRIFT_STEP,
+        "top": SEA_TOP,
+    }
+
+
+def _noise(d: Description, table: NoiseTable) -> dict:
+    """Single precision is that of the synthesis, and halves the size of the archive."""
+    return {
+        "column": [d.columns.index(name) for name in table.columns],
+        "edges": table.edges,
+        "factor": table.factor.astype(np.complex64),
+        "scale": table.scale,
+    }
+
+
+def _drag(d: Description, drag: DragTable) -> dict:
+    return vars(drag) | {"column": [d.columns.index(name) for name in WAVE_FORCES]}
+
+
+def _tension(d: Description, table: TensionTable) -> dict:
+    return {
+        "table": table.coefficients,
+        "row": [d.rows.index(name) for name in table.outputs],
+        "offset": [d.rows.index(name) for name in OFFSETS],
+        "first": table.first,
+        "step": table.step,
+    }
+
+
+def _line_drag(d: Description, points: Sequence[LineDrag]) -> dict:
+    return {
+        "row": [d.rows.index(name) for name in (*points[0].outputs, *points[0].rows)],
+        "growth": np.transpose([point.growth for point in points]),
+        "inverse_amplitude": np.transpose([1 / point.amplitude for point in points]),
+    }
+
+
+def _periodic(d: Description, table: PeriodicTable) -> dict:
+    return {
+        "order": table.orders,
+        "column": [d.columns.index(name) for name in table.columns],
+        "amplitude": table.amplitude + 0j,
+        "speed": table.speed,
+        "blade": [d.rows.index(name) for rows in table.blade for name in rows],
+    }
+
+
+def pack_arrays(token: str, arrays: Mapping[str, ArrayLike]) -> bytes:
+    """Return the file of the model with this GUID or instantiation token.
+
+    A complex array gets a last axis of real and imaginary parts.
+
+    Raises
+    ------
+    ModelError
+        A number is not finite.
+    """
+    parts = [struct.pack("<I48s", len(arrays), token.encode())]
+    for name, values in arrays.items():
+        array = np.asarray(values)
+        if np.iscomplexobj(array):
+            array = np.stack([array.real, array.imag], axis=-1)
+        if not np.all(np.isfinite(array)):
+            raise ModelError(f"the FMU's array {name} holds a number that is not finite")
+        lengths = (*array.shape, *[1] * (RANK - array.ndim))
+        parts += [struct.pack(f"<44s{RANK}I", name.encode(), *lengths)]
+        parts += [array.astype("<f8").tobytes()]
+    body = b"".join(parts)
+    return MAGIC + struct.pack("<I", zlib.adler32(body)) + body

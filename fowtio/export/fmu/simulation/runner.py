@@ -1,0 +1,312 @@
+"""Co-simulation of one FMU of either FMI version, through FMPy."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from ctypes import c_double, c_uint32
+from functools import cached_property
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import FormatError, ModelError, install_hint
+from fowtio.export.fmu.simulation.discon import READS, BladedController
+from fowtio.formats.openfast.native import NativeLibrary
+from fowtio.progress import log
+
+CONTROLLED = ("Rotor.BladePitch", "Generator.Torque")
+INTERPOLATION = "Settings.InputInterpolation"
+
+
+def need_fmpy():
+    """Import the package fmpy.
+
+    Raises
+    ------
+    ModelError
+        It is not installed.
+    """
+    try:
+        import fmpy
+    except ModuleNotFoundError:
+        raise ModelError(
+            f"simulating and checking an FMU needs FMPy: {install_hint('fmu')}"
+        ) from None
+    return fmpy
+
+
+class Runner:
+    """An unpacked FMU, used as a context manager.
+
+    Raises
+    ------
+    FormatError
+        The file is no FMU.
+    """
+
+    def __init__(self, path: str | Path):
+        fmpy = need_fmpy()
+        self.path = Path(path)
+        if not self.path.exists():
+            raise FormatError(path, hint="The file does not exist; check its name and folder")
+        try:
+            self.description = fmpy.read_model_description(str(path))
+            self.folder = fmpy.extract(str(path))
+        except Exception as error:
+            if isinstance(error, OSError) and error.errno and self.path.is_file():  # no space
+                raise OSError(error.errno, error.strerror, tempfile.gettempdir()) from None
+            raise FormatError(path, expected="an FMU of FMI 2.0 or 3.0", found=str(error)) from None
+        self.variables = {v.name: v for v in self.description.modelVariables}
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        shutil.rmtree(self.folder, ignore_errors=True)
+
+    @property
+    def library(self) -> NativeLibrary:
+        """The binary for this computer, as a path that leads through the FMU archive."""
+        fmpy, model = need_fmpy(), self.description
+        platform = fmpy.platform_tuple if model.fmiVersion.startswith("3") else fmpy.platform
+        name = (model.coSimulation or model.modelExchange).modelIdentifier
+        file = self.path / "binaries" / platform / f"{name}{fmpy.sharedLibraryExtension}"
+        return NativeLibrary(file, "inside the FMU that you named")
+
+    @cached_property
+    def about(self) -> dict:
+        """What fowtio wrote into the FMU beside its description; empty for other FMUs."""
+        path = Path(self.folder) / "resources" / "fowtio.json"
+        return json.loads(path.read_text(encoding="utf-8")) if path.is_file() else {}
+
+    @property
+    def notes(self) -> dict:
+        """Notes on the model behind an FMU of fowtio."""
+        return self.about.get("notes", {})
+
+    def largest(self, name: str) -> float:
+        """Return the upper limit of a variable."""
+        return float(self.variables[name].max or np.inf)
+
+    @property
+    def version(self) -> str:
+        """FMI version, "2.0" or "3.0"."""
+        return self.description.fmiVersion
+
+    def names(self, causality: str) -> list[str]:
+        """Return the names of the variables of one causality."""
+        return [v.name for v in self.description.modelVariables if v.causality == causality]
+
+    def varies(self, name: str) -> bool:
+        """Whether a variable is not constant."""
+        return self.variables[name].variability != "constant"
+
+    def constant(self, name: str, default: float = 0.0) -> float:
+        """Return the start value of a variable, or the default when there is none of that name."""
+        return float(self.variables[name].start) if name in self.variables else default
+
+    def run(
+        self,
+        steps: int,
+        step: float,
+        inputs: Mapping[str, np.ndarray],
+        outputs: Sequence[str],
+        start: Mapping[str, float] | None = None,
+        start_time: float = 0.0,
+        controller: BladedController | None = None,
+    ) -> np.ndarray:
+        """Simulate with a new instance.
+
+        Parameters
+        ----------
+        step : float
+            [s]
+        inputs : mapping of str to (steps + 1,) array
+            Linear between the communication points if the FMU can.
+        outputs : sequence of str
+            Names (c).
+        start : mapping of str to float, optional
+            Parameters.
+        start_time : float
+            [s]
+        controller : BladedController, optional
+            Gives blade pitch and generator torque at every step.
+
+        Returns
+        -------
+        (steps + 1, c) array
+
+        Raises
+        ------
+        FormatError
+            The FMU has no variable of one of the names.
+        """
+        start = dict(start or {})
+        driven = (*inputs, *(CONTROLLED if controller else ()))
+        for name in (*driven, *outputs, *start):
+            if name not in self.variables:
+                raise FormatError(
+                    self.path,
+                    expected=f"a variable named {name}",
+                    found=", ".join(list(self.variables)[:40]) + " ...",
+                )
+        with self._instance() as instance:
+            ahead = INTERPOLATION in self.variables
+            if ahead:
+                start[INTERPOLATION] = 1
+            return self._march(
+                instance, steps, step, inputs, outputs, start, start_time, ahead, controller
+            )
+
+    def matrices(
+        self, inputs: Sequence[str], outputs: Sequence[str]
+    ) -> tuple[np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
+        """Matrices A, B, C, D between inputs and outputs, from directional derivatives."""
+        states = [v.derivative for v in self.description.modelVariables if v.derivative is not None]
+        rates = [
+            v.valueReference for v in self.description.modelVariables if v.derivative is not None
+        ]
+        known = [v.valueReference for v in states] + [
+            self.variables[n].valueReference for n in inputs
+        ]
+        unknown = rates + [self.variables[n].valueReference for n in outputs]
+        with self._instance() as instance:
+            instance.enterInitializationMode()
+            columns = [instance.getDirectionalDerivative(unknown, [k], [1.0]) for k in known]
+        whole, n = np.array(columns).T, len(states)
+        return whole[:n, :n], whole[:n, n:], whole[n:, :n], whole[n:, n:]
+
+    @contextmanager
+    def _instance(self) -> Iterator:
+        """Yield an instance for co-simulation; its failures are a ModelError with its messages."""
+        from fmpy.fmi1 import FMICallException
+
+        if not Path(self.folder, self.library.path.relative_to(self.path)).is_file():
+            raise ModelError(
+                f"{self.path} has no binary for this computer; export it with --platform host"
+            )
+        messages: list[str] = []
+
+        def record(*arguments) -> None:  # the text is the last argument in FMI 2 and 3
+            messages.append(arguments[-1].decode(errors="replace"))
+
+        try:
+            instance = self._instantiated(record)
+        except Exception as error:  # FMPy has no narrower class
+            raise ModelError(f"{self.path}: {' '.join(messages) or error}") from None
+        try:
+            yield instance
+        except FMICallException as error:
+            raise ModelError(f"{self.path}: {error} {''.join(messages[-1:])}") from None
+        finally:
+            instance.freeInstance()
+        for message in dict.fromkeys(messages):
+            log.warning(f"{self.path.name}: {message}")
+
+    def _instantiated(self, logger: Callable[..., None]):
+        """Return an instance for co-simulation that has a logger of its own.
+
+        `instantiate_fmu` makes a logger of FMI 2 that of the whole process. The next message of
+        any FMU would then call it after it has been freed.
+        """
+        from fmpy import fmi2
+        from fmpy.simulation import instantiate_fmu
+
+        model = self.description
+        if self.version != "2.0":
+            return instantiate_fmu(
+                self.folder, model, "CoSimulation", debug_logging=True, logger=logger
+            )
+        callbacks = fmi2.fmi2CallbackFunctions.from_buffer_copy(fmi2.defaultCallbacks)
+        callbacks.logger = fmi2.fmi2CallbackLoggerTYPE(logger)
+        instance = fmi2.FMU2Slave(
+            guid=model.guid,
+            unzipDirectory=self.folder,
+            modelIdentifier=model.coSimulation.modelIdentifier,
+        )
+        instance.instantiate(callbacks=callbacks, loggingOn=True)
+        return instance
+
+    def _march(self, instance, steps, step, inputs, outputs, start, start_time, ahead, control):
+        """Initialise an instance and step through time; ahead: inputs at the end of steps."""
+        if self.version == "2.0":
+            instance.setupExperiment(startTime=start_time)
+            instance.enterInitializationMode()
+            set_integer, set_real = instance.setInteger, instance.setReal
+        else:
+            instance.enterInitializationMode(startTime=start_time)
+            set_integer, set_real = instance.setInt32, instance.setFloat64
+        for name, value in start.items():
+            self._set_parameter(name, value, set_integer, set_real)
+        table = np.zeros((steps + 1, len(inputs)))
+        for k, values in enumerate(inputs.values()):
+            table[:, k] = values
+        put, get = self._access(instance, inputs, "Set"), self._access(instance, outputs, "Get")
+        put(table[0])
+        instance.exitInitializationMode()
+        out = np.empty((steps + 1, len(outputs)))
+        get(out[0])
+        if control is not None:
+            names = [n for n in READS if n in self.variables]
+            sense, signals = self._access(instance, names, "Get"), np.empty(len(names))
+            command, demand = self._access(instance, CONTROLLED, "Set"), np.empty(2)
+        for k in range(steps):
+            if control is not None:
+                sense(signals)
+                demand[:] = control(k * step, step, dict(zip(names, signals, strict=True)))
+                command(demand)
+            put(table[k + 1] if ahead else table[k])
+            instance.doStep(
+                currentCommunicationPoint=start_time + k * step, communicationStepSize=step
+            )
+            get(out[k + 1])
+        instance.terminate()
+        return out
+
+    def _set_parameter(self, name: str, value: float, set_integer, set_real) -> None:
+        """Set a parameter; raise ModelError with its limits when the FMU refuses the value."""
+        from fmpy.fmi1 import FMICallException
+
+        variable = self.variables[name]
+        try:
+            if variable.type not in ("Integer", "Int32"):
+                set_real([variable.valueReference], [float(value)])
+            elif abs(value) < 2**31:
+                set_integer([variable.valueReference], [int(value)])
+            else:
+                raise OverflowError
+        except (FMICallException, OverflowError):
+            limits = f"{variable.min or '-inf'} to {variable.max or 'inf'}"
+            raise ModelError(
+                f"{self.path}: {name} cannot be {value:g}; it is of causality "
+                f"{variable.causality} and from {limits}"
+            ) from None
+
+    def _access(self, instance, names, action: str):
+        """Return a fast function that sets or gets named variables from or to a row of an array."""
+        count = len(names)
+        references = (c_uint32 * count)(*(self.variables[n].valueReference for n in names))
+        two = self.version == "2.0"
+        function = getattr(instance, f"fmi2{action}Real" if two else f"fmi3{action}Float64")
+        size = () if two else (count,)
+
+        # Copying through one buffer is several times faster than taking a pointer to each row.
+        buffer = (c_double * count)()
+        values = np.ctypeslib.as_array(buffer)
+        arguments = instance.component, references, count, buffer, *size
+
+        def put(row: np.ndarray) -> None:
+            if count:
+                values[:] = row
+                function(*arguments)
+
+        def get(row: np.ndarray) -> None:
+            if count:
+                function(*arguments)
+                row[:] = values
+
+        return put if action == "Set" else get

@@ -1,0 +1,273 @@
+"""Data tables of an FMU: sea, turbulence, drag, rotor and controller."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import numpy as np
+
+from model.conventions import frozen, turn_about_z
+from model.environment.sea import SeaState
+from model.hydro.qtf import QTF
+from model.state_space.line_drag import LineDrag
+from model.state_space.tension_table import TensionTable
+from model.turbine.aero.performance import RotorPerformance
+from model.turbine.control.closed_loop import RotorInWind
+from model.turbine.control.simulation import RotorStep, steady_state
+from model.turbine.control.time_step import Wake
+
+DRIFT_STEP = 0.05  # rad/s, of the table of slow drift
+DRIFT_TOP = 2.5  # rad/s, the highest difference frequency
+REPEAT_PERIOD = 3600.0  # s, after which internal sea and wind repeat
+SEA_TOP = 1.0  # Hz
+ROTOR_CELLS = 101  # values of the coefficients in each direction
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class SeaTable:
+    """Wave forces for the sea inside the FMU.
+
+    Attributes
+    ----------
+    omega : (n,) array
+        [rad/s]
+    heading : (m,) array
+        [rad]
+    columns : (l,) tuple of str
+        The six wave forces, then loads on other bodies and direct terms of channels.
+    force : (m, n, l) complex array
+        Per metre of amplitude.
+    start : tuple of SeaState
+        Seas at the start, at most two, each with height and peak period.
+    drift : (k, k, 6) array
+        Second-order transfer functions at the difference of uniform frequencies, from DRIFT_STEP
+        on, for waves along x; empty without slow drift.
+    drift_band : (float, float)
+        Difference frequencies with a force [rad/s].
+    """
+
+    omega: np.ndarray
+    heading: np.ndarray
+    columns: tuple[str, ...]
+    force: np.ndarray
+    start: tuple[SeaState, ...]
+    drift: np.ndarray
+    drift_band: tuple[float, float]
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class NoiseTable:
+    """Gaussian loads from r independent sources, whose spectra are constant in each of n bands.
+
+    Attributes
+    ----------
+    columns : (l,) tuple of str
+    edges : (n + 1,) array
+        Of the bands [Hz].
+    factor : (n, r, l) complex array
+        Its products, summed over the sources, are the one-sided cross spectra per Hz.
+    scale : float
+        To which the table belongs: turbulence intensity times wind speed [m/s], or significant
+        wave height [m].
+    """
+
+    columns: tuple[str, ...]
+    edges: np.ndarray
+    factor: np.ndarray
+    scale: float
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TurbulenceTable:
+    """Turbulence inside the FMU.
+
+    Attributes
+    ----------
+    points : (k,) tuple of NoiseTable
+        With the same columns and bands. The first source is the rotor-effective wind speed.
+    intensity : float
+        Turbulence intensity at the start.
+    """
+
+    points: tuple[NoiseTable, ...]
+    intensity: float
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class PeriodicTable:
+    """Loads that repeat with the azimuth ψ of blade 1: Re Σ amplitude exp(i order ψ).
+
+    Attributes
+    ----------
+    columns : (l,) tuple of str
+    orders : (h,) int array
+    amplitude : (k, h, l) complex array
+    speed : (k,) array
+        Mean rotor speed [rad/s].
+    blade : tuple of (str, str, str)
+        The row of each root moment, and the rows that add to it times cos ψ and sin ψ.
+    """
+
+    columns: tuple[str, ...]
+    orders: np.ndarray
+    amplitude: np.ndarray
+    speed: np.ndarray
+    blade: tuple[tuple[str, str, str], ...]
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class FmuRotor:
+    """Rotor and drivetrain.
+
+    Attributes
+    ----------
+    tip_speed_ratio, pitch : (t,), (p,) array
+        Evenly spaced [-], [rad].
+    thrust, torque, known_torque : (t, p) array
+        Coefficients [-]; the last is that of the controller's wind estimator.
+    radius, pressure_area : float
+        [m], half the air density times the disk area [kg/m].
+    inertia : float
+        Of rotor and generator on the low-speed shaft [kg m²].
+    torque_ratio : float
+        See `ControlledRotor`.
+    gear_ratio, efficiency : float
+        Of the generator [-].
+    factors : (k, 3) array
+        On the wind speed, on the thrust, and the offset of the wind speed; see `RotorInWind`.
+    wake : Wake or None
+        Dynamic inflow; None for a wake in equilibrium.
+    control : RotorStep or None
+        The controller; None: pitch and torque are inputs.
+    control_start : (k, s) array
+        States of rotor and controller at each operating point, the rotor speed first.
+    """
+
+    tip_speed_ratio: np.ndarray
+    pitch: np.ndarray
+    thrust: np.ndarray
+    torque: np.ndarray
+    known_torque: np.ndarray
+    radius: float
+    pressure_area: float
+    inertia: float
+    gear_ratio: float
+    torque_ratio: float
+    efficiency: float
+    factors: np.ndarray
+    wake: Wake | None
+    control: RotorStep | None
+    control_start: np.ndarray
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class DragTable:
+    """Change of the drag damping with the sea.
+
+    Attributes
+    ----------
+    height : (j,) array
+        Significant wave height, ascending [m].
+    damping : (j, 6, 6) array
+        Of the platform, less that of the load case.
+    reference : float
+        Significant wave height of the load case [m].
+    """
+
+    height: np.ndarray
+    damping: np.ndarray
+    reference: float
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class FmuTables:
+    """What an FMU has inside beside the motions; each part may be missing.
+
+    Attributes
+    ----------
+    tension : TensionTable
+        Line tensions over the offset. The rows of the state spaces lack its tangents.
+    line_drag : (k,) tuple of LineDrag
+        Of dynamic lines, at each operating point.
+    sea_noise : NoiseTable
+        Third-order drag and sum-frequency forces of the internal sea.
+    wind_filter : (k, 3) array
+        Time constants of `model.state_space.wind_filter` at each operating point [s]. The FMU
+        then takes the wind measured at the hub.
+    """
+
+    sea: SeaTable | None = None
+    turbulence: TurbulenceTable | None = None
+    sea_noise: NoiseTable | None = None
+    periodic: PeriodicTable | None = None
+    drag: DragTable | None = None
+    rotor: FmuRotor | None = None
+    tension: TensionTable | None = None
+    line_drag: tuple[LineDrag, ...] | None = None
+    wind_filter: np.ndarray | None = None
+
+
+def drift_table(drift: QTF | None, heading: float) -> np.ndarray:
+    """Second-order transfer functions (k, k, 6) of waves from one side, turned to waves along x."""
+    if drift is None or drift.band[1] <= 0:
+        return np.zeros((0, 0, 6), dtype=complex)
+    top = min(drift.omega[-1], 2 * np.pi * SEA_TOP)
+    frequencies = np.arange(1, int(top / DRIFT_STEP) + 2) * DRIFT_STEP
+    inside = [int(np.argmin(np.abs(drift.grid - w))) for w in frequencies]
+    known = (frequencies >= drift.omega[0] - 1e-9) & (frequencies <= drift.omega[-1] + 1e-9)
+    table = drift.on_grid(heading)[np.ix_(inside, inside)] * np.outer(known, known)[..., None]
+    return frozen(table @ turn_about_z(-heading).T, dtype=complex)
+
+
+def rotor_table(
+    winds: Sequence[RotorInWind],
+    speeds: Sequence[float],
+    performance: RotorPerformance,
+    *,
+    controller: bool,
+    step: float,
+) -> FmuRotor:
+    """Rotor and drivetrain of a controlled turbine.
+
+    Parameters
+    ----------
+    winds, speeds : (k,) sequence of RotorInWind, of float
+        At the operating points, and their mean wind speeds [m/s].
+    performance : RotorPerformance
+        Coefficients, those in turbulence if there is some.
+    controller : bool
+        Whether the controller acts inside.
+    step : float
+        Of the controller [s].
+    """
+    ratio = np.linspace(
+        performance.tip_speed_ratio[0], performance.tip_speed_ratio[-1], ROTOR_CELLS
+    )
+    pitch = np.linspace(performance.pitch[0], performance.pitch[-1], ROTOR_CELLS)
+    rotor, wind_speed = winds[0].rotor, [wind.speed for wind in winds]
+    states, known = steady_state(rotor, wind_speed, step)[0].T, rotor.known or performance
+    control = RotorStep(rotor, step)
+    factors = [
+        (wind.wind_factor, wind.thrust_factor, wind.speed - wind.wind_factor * speed)
+        for wind, speed in zip(winds, speeds, strict=True)
+    ]
+    return FmuRotor(
+        tip_speed_ratio=ratio,
+        pitch=pitch,
+        thrust=performance.thrust_spline(ratio, pitch),
+        torque=performance.torque_spline(ratio, pitch),
+        known_torque=known.torque_spline(
+            np.clip(ratio, *known.tip_speed_ratio[[0, -1]]), np.clip(pitch, *known.pitch[[0, -1]])
+        ),
+        radius=performance.radius,
+        pressure_area=performance.pressure_area,
+        inertia=rotor.inertia,
+        gear_ratio=rotor.gear_ratio,
+        torque_ratio=rotor.torque_ratio,
+        efficiency=rotor.controller.torque.efficiency,
+        factors=np.array(factors),
+        wake=control.wake if control.wake.row else None,
+        control=control if controller else None,
+        control_start=states,
+    )

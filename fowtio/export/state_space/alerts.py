@@ -1,0 +1,125 @@
+"""Alerts about the accuracy and stability of a state space, and about what it omits."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import numpy as np
+
+from fowtio.alerts import INFO, WARNING, Alert
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.export.state_space.check import AROUND_UNDAMPED, TOLERANCE, UNDAMPED, ResponseCheck
+from fowtio.export.state_space.fit import separation
+from fowtio.export.state_space.loops import operates
+from fowtio.export.state_space.model import LinearModel
+from fowtio.report.quantities import compared_channels
+from model.dynamics.modes import DRIFT
+from model.environment.sea import moments
+from model.turbine.control.tangent import CONTROLS
+
+_LISTED = 4  # channels in one alert
+_NEUTRAL = 1e-3 * DRIFT  # 1/s; rounding moves the poles of unrestrained motions this far from zero
+_STEADY = "Use steady_wind=True (--steady-wind) for the exact linearisation of the controller."
+
+
+def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert]:
+    """Yield a warning if a frequency response is outside the tolerance or was not compared."""
+    if len(check.undamped):
+        hertz = ", ".join(f"{omega / 2 / np.pi:.3g}" for omega in check.undamped)
+        yield Alert(
+            severity=WARNING,
+            code="state_space_undamped",
+            message=f"The modes at {hertz} Hz have less than {100 * UNDAMPED:g} % of critical "
+            f"damping. The state space is not checked within {100 * AROUND_UNDAMPED:g} % of them.",
+            remedy="Add the damping that the structure has, for example with AddBLin.",
+        )
+    if check.passed:
+        return
+    errors = check.to_pandas().sort_values("error", ascending=False)
+    failed = errors[errors.error > TOLERANCE].reset_index()
+    listed = "; ".join(
+        f"{row.input} to {row.channel} by {100 * row.error:.1f} % at {row.frequency_hz:.3g} Hz"
+        for row in failed[:_LISTED].itertuples()
+    )
+    yield Alert(
+        severity=WARNING,
+        code="state_space_error",
+        message=f"{len(failed)} of {len(errors)} frequency responses of the state space differ "
+        f"from the frequency-domain model by more than {100 * TOLERANCE:g} %: {listed}.",
+        remedy=f"No stable fit follows the rotor response in turbulence. {_STEADY}"
+        if result.rotor
+        else "Check the damping of the modes and the hydrodynamic coefficients there.",
+    )
+
+
+def stability_alerts(*matrices: np.ndarray) -> Iterator[Alert]:
+    """Yield a warning if a pole of some state matrices lies in the right half-plane."""
+    pole = max(np.concatenate([np.linalg.eigvals(a) for a in matrices]), key=np.real)
+    if pole.real > _NEUTRAL:
+        yield Alert(
+            severity=WARNING,
+            code="state_space_unstable",
+            message=f"The state space is unstable: a pole at {abs(pole.imag) / 2 / np.pi:.3g} Hz "
+            f"has the real part {pole.real:.2g} 1/s.",
+            remedy="Its frequency response is valid, but a simulation diverges. Compare with the "
+            "damping in fowtio modes; drag adds damping in a higher sea.",
+        )
+
+
+def input_alerts(model: LinearModel, result: LoadCaseResult) -> Iterator[Alert]:
+    """Yield a note on the controls that an operating turbine lacks."""
+    missing = " or ".join(name for name in CONTROLS if name not in model.inputs)
+    if missing and operates(result):
+        yield Alert(
+            severity=INFO,
+            code="state_space_omission",
+            message=f"The state space has no input {missing}.",
+            remedy=_STEADY
+            if result.rotor
+            else "Both controls need a deck with its controller, or a RotorTable with "
+            "generator_azimuth among the DOFs. Blade pitch alone needs .lin files with that input.",
+        )
+
+
+def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> Iterator[Alert]:
+    """Yield what no linear model contains, with its effect where the loop is that of the result."""
+    spectra, terms = result.response.excitation, ["the nonlinear part of drag and mooring forces"]
+    if waves:
+        terms.append("waves above the frequency range of its check")
+    if spectra.added_force is not None:
+        terms.append("slow-drift and sum-frequency wave forces")
+    if result.rotor is not None:
+        terms.append("the nonlinear part of the rotor response, which analyse adds to wind RAOs")
+    turbine = result.point.system.linear_turbine
+    if turbine.rotates:
+        terms.append("periodic loads and the root moments of a single blade")
+    if turbine.turbulence is not None:
+        terms.append("turbulence other than uniform wind and linear shear")
+    if turbine.has_lag and result.point.controlled is None:
+        terms.append("unsteady aerodynamics in the response to blade pitch")
+    if any(sea.spreading for sea in result.case.seas):
+        terms.append("directional spreading")
+    text = f"The state space omits {'; '.join(terms)}."
+    severity = INFO if spectra.added_force is None else WARNING
+    if waves and model.controller is None and (changes := _std_changes(model, result)):
+        names = sorted(changes, key=lambda name: -abs(changes[name]))[:_LISTED]
+        listed = ", ".join(f"{name} {100 * changes[name]:+.1f} %" for name in names)
+        text += f" The standard deviations that differ most from the load case are {listed}."
+        severity = WARNING if abs(changes[names[0]]) > TOLERANCE else INFO
+    remedy = "Take design loads from fowtio run."
+    yield Alert(severity=severity, code="state_space_omission", message=text, remedy=remedy)
+
+
+def _std_changes(model: LinearModel, result: LoadCaseResult) -> dict[str, float]:
+    """Return the relative errors of σ, with all waves assigned to the input of nearest heading."""
+    spectra, m = result.response.excitation, len(model.headings)
+    nearest = separation(model.headings, spectra.heading).argmin(axis=0)
+    count = sum(name not in CONTROLS for name in model.inputs[m:])
+    winds = spectra.stacked(len(spectra.heading) + 4)[-4:][:count]
+    psd = np.vstack([np.eye(m)[:, nearest] @ spectra.wave_spectrum, winds])
+    gain = np.abs(model.frequency_response(result.omega)[..., : len(psd)]) ** 2
+    std = np.sqrt(moments(np.einsum("ncm,mn->cn", gain, psd), result.omega, 0))
+    known = result.statistics.select(result.point.outputs.names)
+    moving = compared_channels(known.names, known.units, known.std)
+    same = (k for k in moving if known.names[k] == model.outputs[k])
+    return {known.names[k]: std[k] / known.std[k] - 1 for k in same}

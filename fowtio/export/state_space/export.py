@@ -1,0 +1,239 @@
+"""From a load case to its checked state space."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import by_severity, concerning, require_plausible
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import assemble_model, named_case
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.errors import ModelError, require_type
+from fowtio.export.state_space.alerts import (
+    check_alerts,
+    input_alerts,
+    omission_alerts,
+    stability_alerts,
+)
+from fowtio.export.state_space.check import (
+    TOLERANCE,
+    ResponseCheck,
+    beside_resonances,
+    undamped_frequencies,
+)
+from fowtio.export.state_space.fit import fitting_settings, response_to, solved_case
+from fowtio.export.state_space.loops import Loop, rotor_loop
+from fowtio.export.state_space.model import LinearModel, about_point
+from fowtio.progress import entry_point
+from fowtio.results.checks import assembly_alerts
+from fowtio.results.study_results import StudyResults, build
+from fowtio.study.study_file import Study
+from model.dynamics.settings import Settings
+from model.loads.channels import ChannelResponse, LinearOutputs
+from model.state_space.equations import SENSED, WINDS, LinearEquations
+from model.state_space.reduction import Reduction
+from model.turbine.control.tangent import CONTROLS
+from model.turbine.structure.kinematics import ROOT_CHANNELS
+
+
+@entry_point
+def state_space(
+    model: Model | Study | str | Path,
+    case: LoadCase | str | None = None,
+    settings: Settings | None = None,
+    *,
+    loop: str = "closed",
+    steady_wind: bool = False,
+    headings: Sequence[float] | None = None,
+) -> LinearModel:
+    """Return the linear model of one load case as a state space, checked against `analyse`.
+
+    Drag, moorings and added forces are linearised for the response in this load case.
+
+    Parameters
+    ----------
+    model : Model, Study, str or Path
+        A model, a study, or its file (.fowt, .fst).
+    case : LoadCase or str, optional
+        A load case or its name; by default the first of the study.
+    settings : Settings, optional
+        By default those of the study. A coarse or restricted frequency grid is not used.
+    loop : {"closed", "open"}
+        "open" removes the controller, if there is one, and then implies `steady_wind`.
+    steady_wind : bool
+        Remove the turbulence from the load case. The controller is then linearised exactly, and
+        blade pitch and generator torque are inputs also in closed loop.
+    headings : sequence of float, optional
+        Of the wave inputs [rad]; by default those of the seas. An empty list omits the waves.
+
+    Raises
+    ------
+    ModelError
+        The load case, loop or heading is unknown, or the load case has no solution.
+    CheckError
+        The model is physically implausible.
+
+    Examples
+    --------
+    >>> import control
+    >>> plant = fowtio.state_space("my_study/oc4_operating.fowt", "op18", loop="open")
+    >>> control.bode_plot(plant.to_control()["RotSpeed", "blade_pitch"])
+    """
+    if loop not in ("closed", "open"):
+        raise ModelError(f"loop is {loop!r}, expected 'closed' or 'open'")
+    require_type("model", model, Model | Study | str | Path, "a Model, a study or its file")
+    require_type("settings", settings, Settings | None, "fowtio.Settings")
+    if headings is not None and (np.ndim(headings) != 1 or not np.isfinite(headings).all()):
+        raise ModelError(f"headings is {headings!r}, expected a list of finite angles")
+    model = model if isinstance(model, Model) else build(model)
+    case = _load_case(model, case)
+    if steady_wind or (loop == "open" and model.controller is not None and case.parked is None):
+        case = replace(case, turbulence=None)
+    settings = settings or (model.source.study.settings if model.source else Settings())
+    assembly = assemble_model(model, [case], fitting_settings(settings))
+    require_plausible(assembly_alerts(assembly), case.name)
+    results = StudyResults.of(assembly, solve_cases(assembly))
+    found = _best_fit(results.loads[0], headings, closed=loop == "closed")
+    alerts = by_severity([*found.alerts, *concerning(results.alerts, [case.name])])
+    return replace(found, alerts=tuple(alerts))
+
+
+def _load_case(model: Model, case: LoadCase | str | None) -> LoadCase:
+    require_type("case", case, LoadCase | str | None, "a fowtio.LoadCase or its name")
+    if isinstance(case, LoadCase):
+        return case
+    if model.source is None or not (cases := model.source.load_cases):
+        raise ModelError("the model has no load cases; pass a fowtio.LoadCase")
+    return cases[0] if case is None else named_case(cases, case)
+
+
+def _best_fit(
+    result: LoadCaseResult, headings: Sequence[float] | None, closed: bool
+) -> LinearModel:
+    """Return the first fit, or a refined one if fewer of its responses exceed the tolerance."""
+    first = _of_result(result, headings, closed)
+    failed = _failed(first)
+    # In turbulence the fit of the rotor, which is not refined, determines the error.
+    if result.rotor is not None or not failed[:, : len(first.headings)].any():
+        return first
+    second = _of_result(result, headings, closed, long_shift=True)
+    return second if _failed(second).sum() < failed.sum() else first
+
+
+def _failed(model: LinearModel) -> np.ndarray:
+    assert model.check is not None
+    return model.check.errors["error"] > TOLERANCE
+
+
+def _of_result(
+    result: LoadCaseResult, headings: Sequence[float] | None, closed: bool, long_shift: bool = False
+) -> LinearModel:
+    point, own = result.point, tuple(dict.fromkeys(sea.heading for sea in result.case.seas))
+    headings = own if headings is None else tuple(map(float, headings))
+    if not (headings or point.wind_speed):
+        raise ModelError(f"load case {result.case.name!r} has no wind, so it needs a wave input")
+    response, columns = response_to(result, headings or own)
+    solved, indices = solved_case(result, _outputs(result), response), [*columns.values()]
+    equations, waves, channels = solved.equations, solved.waves, solved.channels
+    fit_rotor = result.rotor is not None
+    reduction = solved.reduced(
+        columns, elevations=bool(headings), fit_rotor=fit_rotor, long_shift=long_shift
+    )
+    loads = waves.loads(equations, result.omega, indices)
+    loop = rotor_loop(result, reduction, closed=closed)
+    model = replace(_assembled(result, reduction, loop), headings=headings)
+    reference = _reference(result, loop, loads[..., : len(headings)], channels, indices)
+    check = _compared(model, equations, result.omega, reference)
+    alerts = (
+        *check_alerts(check, result),
+        *stability_alerts(model.A),
+        *omission_alerts(model, result, waves=set(own) <= set(headings)),
+        *input_alerts(model, result),
+    )
+    return replace(model, check=check, alerts=alerts)
+
+
+def _compared(
+    model: LinearModel, equations: LinearEquations, omega: np.ndarray, reference: np.ndarray
+) -> ResponseCheck:
+    (low, high), outputs = equations.band, equations.outputs
+    undamped = undamped_frequencies(model.A, equations.band)
+    inside = (omega >= low) & (omega <= high) & beside_resonances(omega, undamped)
+    return ResponseCheck(
+        omega=omega[inside],
+        channels=dict(zip(outputs.names, outputs.units, strict=True)),
+        inputs=dict(zip(model.inputs, model.input_units, strict=True)),
+        exported=model.frequency_response(omega[inside])[:, : len(outputs.names)],
+        reference=reference[inside],
+        undamped=undamped,
+    )
+
+
+def _outputs(result: LoadCaseResult) -> LinearOutputs:
+    """Return the channels. Of a turning rotor they have the mean root moments of all blades."""
+    outputs = result.point.outputs
+    if not result.point.cyclic.names:
+        return outputs
+    names = (f"{name}_collective" if name in ROOT_CHANNELS else name for name in outputs.names)
+    return replace(outputs, names=tuple(names))
+
+
+def _wind_inputs(result: LoadCaseResult) -> dict[str, str]:
+    return WINDS if result.point.wind_speed else {}
+
+
+def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> LinearModel:
+    equations, winds, point = loop.equations, _wind_inputs(result), result.point
+    inputs = winds | {name: CONTROLS[name] for name in loop.controls}
+    direct = [loop.loads.get(name, np.zeros(len(equations.loads))) for name in loop.controls]
+    loads = np.column_stack([equations.steady_wind_loads[:, : len(winds)], *direct])
+    block = replace(reduction, equations=equations).connected(
+        inputs, loads, loop.rotor, loop.sensors
+    )
+    channel_means = result.statistics.select(point.outputs.names).mean
+    means = {
+        **dict(zip(equations.dofs, point.mean.offset + result.response.offset, strict=True)),
+        **dict(zip(equations.outputs.names, channel_means, strict=True)),
+        **dict.fromkeys(("wind", "relative_wind"), point.wind_speed),
+        **loop.controls,
+    }
+    forces = [*point.system.linear_forces, *point.system.user_forces]
+    names = dict.fromkeys([*(force.name for force in forces), *result.response.forces])
+    where = f"load case {result.case.name!r} at {point.wind_speed:g} m/s"
+    text = f"Model of {where}: {loop.description}. Linearised forces: {'; '.join(names)}."
+    title = f"Controller of {where}."
+    controller = about_point(loop.controller, means, title) if loop.controller else None
+    model = about_point(block, means, text)
+    return replace(model, time_advance=reduction.time_advance, controller=controller)
+
+
+def _reference(
+    result: LoadCaseResult,
+    loop: Loop,
+    wave_loads: np.ndarray,
+    channels: ChannelResponse,
+    columns: Sequence[int],
+) -> np.ndarray:
+    """Return the transfer functions (n, c, m) of `analyse`, or else of its unfitted equations."""
+    equations, omega, m = loop.equations, result.omega, wave_loads.shape[2]
+    winds = len(_wind_inputs(result))
+    loads = [wave_loads, equations.wind_loads(omega)[..., :winds]]
+    loads += [np.tile(load[:, None], (len(omega), 1, 1)) for load in loop.loads.values()]
+    if loop.rotor is not None:
+        loads.append(equations.rotor_loads(omega)[..., len(SENSED) :])
+    reference = equations.responses(omega)[1] @ np.concatenate(loads, axis=2)
+    if loop.controller is None:
+        solved = np.moveaxis(channels.transfer, -1, 0)
+        reference[..., :m] = solved[..., columns[:m]]
+        first = int(result.rotor is not None)  # see RotorResponse.to_wind, which is not linear
+        if result.point.system.linear_turbine.turbulence is not None:
+            winds = 0  # the inputs of `analyse` include the turbulence that is correlated with them
+        for k in range(first, min(winds, solved.shape[2] - channels.headings)):
+            reference[..., m + k] = solved[..., channels.headings + k]
+    return reference

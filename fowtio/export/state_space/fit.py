@@ -1,0 +1,107 @@
+"""The reduction of a solved load case, which `state_space` and the FMU share."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+import numpy as np
+from numpy.typing import ArrayLike
+
+from fowtio.analysis.analyse import point_response
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.errors import ModelError
+from fowtio.export.state_space.loops import with_closed_loop
+from fowtio.progress import log
+from model.dynamics.excitation import Excitation
+from model.dynamics.settings import Settings
+from model.hydro.coefficients import HydroCoefficients, headings_cover
+from model.loads.channels import ChannelResponse, LinearOutputs, channel_response
+from model.state_space.equations import LinearEquations, solved_equations
+from model.state_space.excitation import WaveForce, wave_loads
+from model.state_space.reduction import Reduction, reduce_equations
+from model.system.response import Response
+
+
+def fitting_settings(settings: Settings) -> Settings:
+    """Return settings with the default grid, which covers the band and resolves all modes."""
+    count = max(settings.frequency_count, Settings().frequency_count)
+    return replace(
+        settings, frequencies=(), frequency_low=None, frequency_high=None, frequency_count=count
+    )
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class SolvedCase:
+    """A load case as linear equations, with their wave loads and the response of their channels."""
+
+    result: LoadCaseResult
+    equations: LinearEquations
+    waves: WaveForce
+    channels: ChannelResponse
+
+    def reduced(self, columns: Mapping[str, int], **options: Any) -> Reduction:
+        """Fit the terms that depend on the frequency; see `reduce_equations`."""
+        result = self.result
+        log.info(f"fitting the state space: {result.point.label}")
+        return reduce_equations(
+            with_closed_loop(result, self.equations),
+            self.waves,
+            columns,
+            data=result.model.hydro.omega,
+            natural=result.point.modes.frequency,
+            sea=result.response.excitation.wave_spectrum.sum(axis=0),
+            **options,
+        )
+
+
+def solved_case(result: LoadCaseResult, outputs: LinearOutputs, response: Response) -> SolvedCase:
+    """Return the equations of some channels in the response of a result, or in a similar one."""
+    system = result.point.system
+    system = replace(system, rotor=result.rotor.response) if result.rotor else system
+    channels = channel_response(outputs, response)
+    equations = solved_equations(system, outputs, response)
+    waves = wave_loads(equations, response, channels.to_wave)
+    return SolvedCase(result=result, equations=equations, waves=waves, channels=channels)
+
+
+def check_headings(hydro: HydroCoefficients, headings: Sequence[float]) -> None:
+    """Raise ModelError for headings of the elevation without wave forces."""
+    for heading in headings:
+        if hydro.heading is not None and not headings_cover(hydro, heading):
+            first, last = np.degrees(hydro.heading[[0, -1]])
+            raise ModelError(
+                f"there are no wave forces for the heading {np.degrees(heading):g} deg; the "
+                f"hydrodynamic data have {first:g} to {last:g} deg"
+            )
+
+
+def with_headings(spectra: Excitation, added: ArrayLike) -> Excitation:
+    """Append headings [rad] without wave energy."""
+    return replace(
+        spectra,
+        heading=np.append(spectra.heading, added),
+        wave_spectrum=np.pad(spectra.wave_spectrum, ((0, np.size(added)), (0, 0))),
+    )
+
+
+def separation(first: ArrayLike, second: ArrayLike) -> np.ndarray:
+    """Return the angles (i, j) between two sets of headings, from 0 to π."""
+    return np.abs(np.angle(np.exp(1j * np.subtract.outer(first, second))))
+
+
+def response_to(
+    result: LoadCaseResult, headings: Sequence[float]
+) -> tuple[Response, dict[str, int]]:
+    """Return a response that has the headings [rad], and their indices by the name of the input."""
+    check_headings(result.model.hydro, headings)
+    response = result.response
+    known = (separation(headings, response.excitation.heading) < 1e-9).any(axis=1)
+    if not known.all():
+        wide = with_headings(response.excitation, np.array(headings)[~known])
+        response = point_response(
+            result.model, result.point, wide, result.solver_settings, result.rotor
+        )
+    columns = separation(headings, response.excitation.heading).argmin(axis=1).tolist()
+    return response, {f"wave_{k + 1}" if k else "wave": column for k, column in enumerate(columns)}

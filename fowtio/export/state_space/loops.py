@@ -1,0 +1,109 @@
+"""Blade pitch, generator torque and the controller of each turbine model."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+
+import numpy as np
+
+from fowtio.analysis.results import LoadCaseResult
+from model.blocks import Block, Signals, connect
+from model.dynamics.dofs import reindex
+from model.state_space.equations import SENSED, LinearEquations
+from model.state_space.reduction import Reduction, generator_speed
+from model.turbine.control.tangent import CONTROLS, SENSORS, SIGNALS, TangentRotor
+
+_MEASURED = {"generator_speed": "rad/s", **SENSORS}
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Loop:
+    """The rotor of a state space, in open or closed loop.
+
+    Attributes
+    ----------
+    equations : LinearEquations
+        With this rotor.
+    controls : dict of str to float
+        The `CONTROLS` that are inputs, with their steady values.
+    loads : dict of str to (q + c,) array
+        Per unit of the controls that act directly, not through `rotor`.
+    controller : Block or None
+        What closes an open loop.
+    sensors : Signals
+        Outputs beside the channels, which a controller needs.
+    """
+
+    equations: LinearEquations
+    description: str
+    controls: dict[str, float] = field(default_factory=dict)
+    loads: dict[str, np.ndarray] = field(default_factory=dict)
+    rotor: Block | None = None
+    controller: Block | None = None
+    sensors: Signals = field(default_factory=dict)
+
+
+def with_closed_loop(result: LoadCaseResult, equations: LinearEquations) -> LinearEquations:
+    """Return the equations for the fits: in steady wind, their rotor has the `CONTROLS` too."""
+    if result.point.controlled is None or result.rotor is not None:
+        return equations
+    return replace(equations, rotor=_loop(result.point.controlled.in_wind.tangent, closed=True))
+
+
+def _controller(tangent: TangentRotor) -> Block:
+    return replace(tangent.controller, inputs=_MEASURED)
+
+
+def _loop(tangent: TangentRotor, *, closed: bool) -> Block:
+    """Return the `SIGNALS` per `SENSED` and `CONTROLS`, which add to those of the controller."""
+    feedback = [generator_speed("rotor_speed"), _controller(tangent)] if closed else []
+    return connect([tangent.plant, *feedback], SENSED | CONTROLS, SIGNALS)
+
+
+def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) -> Loop:
+    """Return the rotor of a load case, whose reduction is that of the closed loop."""
+    point, equations = result.point, reduction.equations
+    if point.controlled is None:
+        if has_control_forces(result):
+            return _with_pitch_input(result, equations)
+        text = "constant rotor speed and blade pitch" if operates(result) else "parked rotor"
+        return Loop(equations=equations, description=text)
+    if rotor := reduction.rotor:
+        text = "closed loop, best linear approximation in the turbulence"
+        return Loop(equations=equations, description=text, rotor=rotor, sensors=_MEASURED)
+    tangent = point.controlled.in_wind.tangent
+    rotor = _loop(tangent, closed=closed)
+    return Loop(
+        equations=replace(equations, rotor=rotor),
+        description=f"{'closed' if closed else 'open'} loop in steady wind",
+        controls={name: point.mean_offset[name] for name in CONTROLS},
+        rotor=rotor,
+        controller=None if closed else _controller(tangent),
+        sensors=_MEASURED,
+    )
+
+
+def operates(result: LoadCaseResult) -> bool:
+    """Return whether the rotor is neither parked nor in calm air."""
+    return result.case.wind_speed > 0 and result.case.parked is None
+
+
+def has_control_forces(result: LoadCaseResult) -> bool:
+    """Return whether the matrices of an operating turbine come with a `PitchInput`."""
+    return operates(result) and result.point.turbine.controls is not None
+
+
+def _with_pitch_input(result: LoadCaseResult, equations: LinearEquations) -> Loop:
+    """Return a turbine at constant rotor speed, with the blade pitch as its only control."""
+    point = result.point
+    turbine = point.system.linear_turbine
+    pitch = turbine.matrices.controls
+    assert pitch is not None
+    forces = reindex(pitch.force, turbine.dofs, point.system.dofs)
+    direct = point.outputs.of_turbine(turbine.by_pitch[:, None])[:, 0]
+    return Loop(
+        equations=equations,
+        description="no controller",
+        controls={"blade_pitch": pitch.point},
+        loads={"blade_pitch": np.append(forces, direct)},
+    )

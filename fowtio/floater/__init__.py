@@ -1,1 +1,0 @@
-"""Complete studies of floating turbines: reference hulls and parametric hulls."""

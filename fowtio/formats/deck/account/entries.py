@@ -1,0 +1,327 @@
+"""The state of every input of a deck, from the tables and from what the readers took."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache, cached_property
+from pathlib import Path
+from types import CodeType
+from typing import Any, NamedTuple
+
+from fowtio.errors import FormatError
+from fowtio.formats.deck.account.items import Item, file_items
+from fowtio.formats.deck.account.rules import (
+    NO_EFFECT,
+    NOT_MODELLED,
+    SIMPLIFIED,
+    USED,
+    Rule,
+    input_table,
+    key,
+)
+from fowtio.formats.format import Format
+from fowtio.formats.mooring.feamooring import FEAMOORING
+from fowtio.formats.mooring.map import MAP
+from fowtio.formats.mooring.moordyn import MOORDYN
+from fowtio.formats.mooring.moordyn_points import attachment_kind
+from fowtio.formats.openfast.discon import DISCON
+from fowtio.formats.openfast.input import read_input, unquote
+from fowtio.formats.recording import Recording
+from fowtio.formats.text import find_file, find_file_or_beside, number, read_bytes
+
+UNKNOWN, UNREAD = "unknown", "not read"
+SINGLE_FILES = {
+    MAP.name: "map",
+    MOORDYN.name: "moordyn",
+    FEAMOORING.name: "feamooring",
+    DISCON.name: "rosco",
+}
+FUNCTIONS = {"abs": abs, "any": any, "min": min, "str": str}
+_INACTIVE = "It is inactive with the other inputs of this deck."
+_FLAGS = {"true": 1.0, "t": 1.0, "false": 0.0, "f": 0.0}
+
+
+class Entry(NamedTuple):
+    """An input, or the cells of a table column that have the same state.
+
+    Attributes
+    ----------
+    value, line : str, int
+        As written; of a column, those of its first such cell.
+    module : str
+        Name of its table.
+    state : str
+        "used", "no effect" (also if inactive or neutral), "not modelled", "unknown", or
+        "not read" if the table says used but no reader took it.
+    effect : str
+        The reason or the likely effect.
+    part, minor, alert, of
+        See `fowtio.formats.deck.account.rules`.
+    """
+
+    name: str
+    value: str
+    path: Path
+    line: int
+    module: str
+    state: str
+    effect: str
+    part: str = "always"
+    minor: bool = False
+    alert: str = ""
+    of: tuple[str, ...] = ()
+
+    @property
+    def setting(self) -> str:
+        """Name and value."""
+        return f"{self.name} = {self.value}" if self.value else self.name
+
+    def __str__(self) -> str:
+        return f"{self.setting} ({self.path.name}, line {self.line}): {self.effect}"
+
+
+def account(
+    module: str, path: Path, record: Recording | None = None, *, has_controller: bool = True
+) -> tuple[Entry, ...]:
+    """Return the entries of a file and of the active files that it names.
+
+    Parameters
+    ----------
+    module : str
+        Name of the table for the file, such as "main" or "moordyn".
+    record : Recording, optional
+        Without it, inputs that the tables call used are assumed to be read.
+
+    Raises
+    ------
+    FormatError
+        The file itself cannot be read. Errors in the files that it names are left to the readers.
+    """
+    deck = _Deck({}, record, has_controller)
+    deck.open(module, path)
+    entries = [entry for file in deck.files.values() for entry in file.entries()]
+    switches = omissions(entries)
+    return tuple(_parameter(entry, switches) if entry.of else entry for entry in entries)
+
+
+def _parameter(entry: Entry, switches: Sequence[Entry]) -> Entry:
+    """Give a parameter the effect of its switch, which is in the same file or in another module."""
+    for switch in switches:
+        related = switch.path == entry.path or switch.module != entry.module
+        if related and key(switch.name) in map(key, entry.of):
+            return entry._replace(effect=switch.effect, part=switch.part, minor=switch.minor)
+    return entry._replace(state=NO_EFFECT, effect=_INACTIVE)
+
+
+def file_account(
+    path: Path, file_format: Format, record: Recording | None = None
+) -> tuple[Entry, ...]:
+    """Return the entries of a mooring or ROSCO file on its own; none for other formats."""
+    module = SINGLE_FILES.get(file_format.name)
+    return account(module, path, record) if module else ()
+
+
+def omissions(entries: Sequence[Entry]) -> tuple[Entry, ...]:
+    """Return the entries that are not modelled or unknown, without parameters of switches.
+
+    What only a `SIMPLIFIED` model lacks is left out.
+    """
+    lacking = (e for e in entries if e.state in (NOT_MODELLED, UNKNOWN))
+    return tuple(e for e in lacking if not e.of and e.part not in SIMPLIFIED)
+
+
+@dataclass
+class _Deck:
+    files: dict[tuple[str, Path], _File]
+    record: Recording | None
+    has_controller: bool
+
+    def open(self, module: str, path: Path) -> None:
+        if (module, path) in self.files:
+            return
+        names = self.record.names[path] if self.record else {}
+        file = self.files[module, path] = _File(self, module, path, file_items(module, path, names))
+        if module == "hydrodyn" and "wavemod" in file.values:  # before OpenFAST 4
+            sea = input_table("seastate").by_name
+            waves = [item for item in file.items if key(item.name) in sea]
+            self.files["seastate", path] = _File(self, "seastate", path, waves)
+            file.items = [item for item in file.items if key(item.name) not in sea]
+        links = {key(name) for r in input_table(module).rules if r.opens for name in r.names}
+        for item in (item for item in file.items if key(item.name) in links):
+            if (rule := next(file.rules(item))) and rule.opens:
+                with suppress(FormatError):
+                    for linked in file.linked(item):
+                        self.open(rule.opens, linked)
+
+
+@dataclass
+class _File:
+    deck: _Deck
+    module: str
+    path: Path
+    items: list[Item]
+
+    @cached_property
+    def values(self) -> dict[str, float | str]:
+        """The named values; of a repeated name, the first."""
+        return {key(i.name): _value(i.values) for i in reversed(self.items) if not i.row}
+
+    @cached_property
+    def columns(self) -> dict[str, list[float | str]]:
+        out: dict[str, list[float | str]] = {}
+        for item in (item for item in self.items if item.row):
+            out.setdefault(key(item.name), []).append(_value(item.values))
+        return out
+
+    def linked(self, item: Item) -> list[Path]:
+        """Return the existing files that an input names."""
+        if key(item.name) == "afnames":
+            return read_input(self.path).files("AFNames", "NumAFfiles")
+        count = self.values.get(f"num{key(item.name).removesuffix('files')}", 1)  # as NumNStC
+        names = [unquote(text) for text in item.values[: int(count)]]
+        alone = self.module == "elastodyn" and all(m != "main" for m, _ in self.deck.files)
+        find = find_file_or_beside if alone or key(item.name) == "perffilename" else find_file
+        return [path for name in names if name and (path := find(self.path.parent, name))]
+
+    def column(self, name: str) -> Sequence[object]:
+        """Return a column of this file, or else of another file of the deck."""
+        files = (self, *self.deck.files.values())
+        return next((file.columns[name] for file in files if name in file.columns), [])
+
+    def candidates(self, item: Item) -> list[Rule]:
+        known = input_table(self.module).by_name
+        rules = (*known.get(key(item.name), ()), *known.get("*", ()))
+        return [r for r in rules if r.table in ("", item.section) or key(r.table) in item.row]
+
+    def rules(self, item: Item) -> Iterator[Rule | None]:
+        """Yield the rules that apply, or None. A rule whose condition is undecidable applies."""
+        for rule in self.candidates(item):
+            if not rule.when or self.holds(rule.when, item):
+                yield rule
+                if not rule.also:
+                    return
+        yield None
+
+    def holds(self, condition: bool | str, item: Item, undecided: bool = True) -> bool:
+        if isinstance(condition, bool):
+            return condition
+        try:  # the code comes from fowtio's tables; text from a deck is never evaluated
+            return bool(eval(compiled(condition), {"__builtins__": {}}, _Scope(self, item)))
+        except (TypeError, ValueError, ZeroDivisionError):  # such as text in place of a number
+            return undecided
+
+    def entries(self) -> Iterator[Entry]:
+        seen = set()
+        pairs = [(item, rule) for item in self.items for rule in self.rules(item)]
+        for item, rule in pairs:
+            state = self._state(item, rule)
+            if (kind := (item.name, item.section, item.column, state)) not in seen:
+                seen.add(kind)
+                value = " ".join(map(unquote, item.values[:3]))
+                if len(item.values) > 3:
+                    value += " ..."
+                name = input_table(self.module).spelling(item.name) if item.row else item.name
+                yield Entry(name, value, self.path, item.line, self.module, *state)
+
+    def _state(self, item: Item, rule: Rule | None) -> tuple[Any, ...]:
+        """Return the fields of an `Entry` from `state` on."""
+        record = self.deck.record
+        if rule is None and self.candidates(item):
+            return NO_EFFECT, _INACTIVE
+        if rule is None:
+            return UNKNOWN, "It is ignored.", input_table(self.module).part
+        if rule.state == USED and (
+            not record or (item.line, item.column) in record.taken[self.path]
+        ):
+            return USED, rule.text, rule.part
+        if rule.neutral and _value(item.values) in rule.neutral:
+            return NO_EFFECT, "It has its neutral value."
+        if rule.optional:
+            return NO_EFFECT, rule.text
+        if rule.state == USED:
+            return UNREAD, "It does not reach the results.", rule.part
+        minor = self.holds(rule.minor, item, undecided=False)
+        return rule.state, rule.text, rule.part, minor, rule.alert, rule.of
+
+
+@cache
+def compiled(condition: str) -> CodeType:
+    """Return the code of a condition; its `co_names` are the names that it needs."""
+    return compile(condition, "<table of inputs>", "eval")
+
+
+class _Lookup:
+    """Attributes that a function supplies from their `key`."""
+
+    def __init__(self, find: Callable[[str], object]):
+        self._find = find
+
+    def __getattr__(self, name: str) -> object:
+        return self._find(key(name))
+
+
+class _Scope(dict[str, object]):
+    """The names of a condition, looked up on demand."""
+
+    def __init__(self, file: _File, item: Item):
+        self.file, self.item = file, item
+
+    def __missing__(self, name: str) -> object:
+        file, item = self.file, self.item
+        if name in SPECIAL_NAMES:
+            return SPECIAL_NAMES[name](file, item)
+        if name in FUNCTIONS:
+            return FUNCTIONS[name]
+        if (name := key(name)) in item.row:
+            return _value([item.row[name]])
+        files = (file, *file.deck.files.values())
+        return next((other.values[name] for other in files if name in other.values), 0.0)
+
+
+def _differs(file: _File, item: Item, contents: Callable[[Path], Hashable] = read_bytes) -> bool:
+    """Return whether the file of a blade has other contents than that of blade 1."""
+    names = key(item.name), key(item.name)[:-1] + "1"
+    paths = {
+        path for other in file.items if key(other.name) in names for path in file.linked(other)
+    }
+    return len(paths) > 1 and len(set(map(contents, paths))) > 1
+
+
+def _elastic_values(blade: Path) -> Hashable:
+    items = file_items("elastodyn_blade", blade, {})
+    return tuple(_value(i.values) for i in items if key(i.name) not in ("adjblms", "bmassden"))
+
+
+def _attachment(file: _File, item: Item) -> str | None:
+    """Return the kind of point that a row of a MoorDyn file is attached to, through its body."""
+    word = item.row.get("attachment", "")
+    for body in (other.row for other in file.items if other.section == "bodies"):
+        if word.lower() in (f"body{body['id']}", f"b{body['id']}"):
+            return attachment_kind(body.get("attachment", ""))
+    return attachment_kind(word)
+
+
+SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
+    "x": lambda file, item: _value(item.values),
+    "exists": lambda file, item: bool(file.linked(item)),
+    "differs": _differs,
+    "other_stiffness": lambda file, item: _differs(file, item, _elastic_values),
+    "repeated": lambda file, item: any(
+        key(other.name) == key(item.name) and other.line < item.line for other in file.items
+    ),
+    "has_controller": lambda file, item: file.deck.has_controller,
+    "on_floater": lambda file, item: _attachment(file, item) == "vessel",
+    "is_free": lambda file, item: _attachment(file, item) == "connect",
+    "column": lambda file, item: _Lookup(file.column),
+    "given": lambda file, item: _Lookup(lambda name: name in file.values or name in item.row),
+}
+
+
+def _value(texts: Sequence[str]) -> float | str:
+    with suppress(ValueError):
+        return max((number(unquote(text)) for text in texts), key=abs)
+    text = unquote(texts[0]).lower()
+    return 1.0 if re.fullmatch(r"1p[-\d.]+", text) else _FLAGS.get(text.strip("."), text)  # WaveMod

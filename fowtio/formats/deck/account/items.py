@@ -1,0 +1,135 @@
+"""All values of an input file, found independently of what the readers ask for."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import takewhile
+from pathlib import Path
+from typing import NamedTuple
+
+from fowtio.formats.deck.account.rules import key
+from fowtio.formats.mooring.common import MooringFile
+from fowtio.formats.mooring.map import read_map
+from fowtio.formats.mooring.moordyn import read_moordyn
+from fowtio.formats.openfast.discon import parameters_of_lines
+from fowtio.formats.openfast.input import is_comment, is_rule, named_value, tokens
+from fowtio.formats.openfast.syntax import (
+    CHANNEL_LIST,
+    ends_channels,
+    included_lines,
+    usual_form,
+    without_epilogue,
+)
+from fowtio.formats.text import is_number, read_lines
+
+_MAP_FLAGS = 5  # index of the first flag of a line
+
+
+class Item(NamedTuple):
+    """A named value, or a cell with its column index, section and row (by `key` of column)."""
+
+    name: str
+    values: Sequence[str]
+    line: int
+    column: int = 0
+    row: Mapping[str, str] = {}
+    section: str = ""
+
+
+def file_items(module: str, path: Path, names: Mapping[int, Sequence[str]]) -> list[Item]:
+    """Return the values of a file; `names` are those of `Recording.names`.
+
+    Raises
+    ------
+    FormatError
+    """
+    if module == "moordyn":
+        return list(_mooring_items(read_moordyn(path)))
+    if module == "map":
+        return list(_map_items(read_map(path)))
+    if module == "rosco":
+        entries = parameters_of_lines(path, read_lines(path)).entries.values()
+        return [Item(name, values, line) for line, values, name in entries]
+    lines = without_epilogue(included_lines(path))
+    if module == "aerofoil":  # up to the first polar; AFTabMod accounts for the others
+        end = next(
+            (i for i, line in enumerate(lines, 1) if "numalf" in line.lower().split()[:2]), 0
+        )
+        return list(_named_items(lines[:end], names, first=1))
+    return list(_named_items(lines, names, first=3))
+
+
+def _named_items(
+    lines: Sequence[str], names: Mapping[int, Sequence[str]], first: int
+) -> Iterator[Item]:
+    """Yield the values and cells of an OpenFAST-style file, from line number `first`."""
+    heading: Sequence[str] = ()
+    channels, lines = False, [usual_form(line) for line in lines]
+    for i, line in enumerate(lines[first - 1 :], first):
+        ends = ends_channels(line)
+        channels = not ends and (channels or bool(CHANNEL_LIST.match(line)))
+        if channels or ends or is_comment(line) or line.lstrip()[:1] in "(":
+            continue
+        parts = tokens(line.split("!")[0])
+        if is_rule(line):
+            heading = ()
+        elif i < len(lines) and lines[i].lstrip().startswith("("):  # the units follow
+            heading = list(takewhile(lambda word: word[0] not in "[(", parts))
+        elif len(names.get(i, ())) > 1:
+            heading = ()  # as in OpenFAST, rows beyond the count of a table are no input
+            yield from _cells(names[i], parts, i)
+        elif heading and all(map(is_number, parts[:2])):
+            yield from _cells(heading, parts, i)
+        else:
+            values, name = named_value([part.rstrip("-:") or part for part in parts]) or (
+                parts[:1],
+                "",
+            )
+            if values and (name := names.get(i, [name])[0]):
+                heading = ()
+                yield Item(name, [*values, *_further_rows(lines[i:], name)], i)
+
+
+def _further_rows(lines: Sequence[str], name: str) -> list[str]:
+    """Return the numbers of one of HydroDyn's matrices that follow its first row."""
+    if key(name) not in ("addf0", "addclin", "addblin", "addbquad"):
+        return []
+    rows = (tokens(line.split("!")[0]) for line in lines if not is_comment(line))
+    return [cell for row in takewhile(lambda row: all(map(is_number, row)), rows) for cell in row]
+
+
+def _cells(
+    heading: Sequence[str], cells: Sequence[str], line: int, section: str = ""
+) -> Iterator[Item]:
+    """Yield the cells of a row, including numbers beyond the last heading."""
+    named = list(zip(takewhile(bool, heading), cells, strict=False))
+    extra = takewhile(is_number, cells[len(named) :])
+    named += [(f"column {k}", cell) for k, cell in enumerate(extra, len(named) + 1)]
+    row = {key(name): cell for name, cell in named}
+    for column, (name, cell) in enumerate(named):
+        yield Item(name, [cell], line, column, row, section)
+
+
+def _mooring_items(file: MooringFile) -> Iterator[Item]:
+    for section, rows in file.rows.items():
+        for line, cells in rows:
+            yield from _cells(file.columns[section], list(cells), line, section)
+    lines = included_lines(file.path)
+    for line, value in file.options.values():
+        yield Item(tokens(lines[line - 1])[1], [value], line, section="options")
+    for line, title in file.other_sections:
+        yield Item(f"section {title}", [""], line)
+
+
+def _map_items(file: MooringFile) -> Iterator[Item]:
+    """Yield the cells, with each option and line flag under its own name."""
+    for item in _mooring_items(file):
+        if "options" not in item.section and (item.section != "lines" or item.column < _MAP_FLAGS):
+            yield item
+    for section in ("options", "indented options"):
+        for line, (name, *values) in file.rows[section]:
+            if name := name.lstrip("-"):  # a row of dashes may close the file
+                yield Item(name, values or [""], line, section=section)
+    for line, cells in file.rows["lines"]:
+        flags = (flag for flag in list(cells)[_MAP_FLAGS:] if flag[0].isalpha())
+        yield from (Item(flag, [""], line, section="lines") for flag in flags)

@@ -1,0 +1,163 @@
+"""AeroDyn's aerofoil files: polars and the constants of unsteady aerodynamics."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from fowtio.errors import FormatError
+from fowtio.formats.openfast.input import InputFile, is_comment, read_input, tokens
+from fowtio.formats.text import number
+from model.turbine.aero.unsteady import (
+    HGM,
+    HGM_VORTEX,
+    MINNEMA_PIERCE,
+    MODELS,
+    OYE,
+    UnsteadyAerofoils,
+)
+
+_COLUMNS = ("InCol_Alfa", "InCol_Cl", "InCol_Cd")
+_NEAREST_MODEL = {1: MINNEMA_PIERCE, 7: OYE, 8: HGM_VORTEX}  # original, Boeing-Vertol, HGMV360
+
+# How AeroDyn finds the range of attached flow in a polar
+_SEARCH_RANGE = np.radians(20.0)
+_SMOOTHING_RADIUS = np.radians(2.0)
+_SLOPE_FRACTION = 0.9  # of the steepest slope, at which the range ends
+_FIT_MARGIN = 0.2  # fraction of the range that the fit omits at each end
+_MIN_LIFT = 0.01  # below it the section is a cylinder
+
+
+def polar_columns(aerodyn: InputFile) -> tuple[int, ...]:
+    """Return the indices of the columns of angle, lift and drag."""
+    return tuple(aerodyn.integer(name, k) - 1 for k, name in enumerate(_COLUMNS, 1))
+
+
+def polar_table(path: Path, columns: tuple[int, ...]) -> np.ndarray:
+    """Return angle [rad], lift and drag coefficient (3, a) of the first table of a file."""
+    source = read_input(path)
+    count, first = int(source.positive("NumAlf")), source.line("NumAlf")
+    lines = [(k, t) for k, t in enumerate(source.lines[first:], first + 1) if t.strip()]
+    lines = [(k, text) for k, text in lines if not is_comment(text)]
+    if len(lines) < count:
+        raise FormatError(path, first, f"{count} rows in the polar", f"{len(lines)} rows")
+    rows = []
+    for line, text in lines[:count]:
+        try:
+            cells = tokens(text)
+            rows.append([number(cells[k]) for k in columns])
+        except (ValueError, IndexError):
+            rows.append([])
+        if len(rows[-1]) < 3:
+            raise FormatError(path, line, expected="angle, lift and drag", found=text)
+    angle, lift, drag = np.array(rows).T
+    return np.stack([np.radians(angle), lift, drag])
+
+
+def unsteady_aerofoils(
+    aerodyn: InputFile, hub_radius: float, sound_speed: float
+) -> UnsteadyAerofoils | None:
+    """Return the unsteady model of the first blade, or None for steady polars.
+
+    `sound_speed` [m/s] applies unless AeroDyn's file has its own.
+    """
+    if aerodyn.has("AFAeroMod"):
+        name = "UAMod" if aerodyn.integer("AFAeroMod") == 2 else ""
+    else:
+        name = "UA_Mod"
+    model = aerodyn.integer(name, 0)
+    model = _NEAREST_MODEL.get(model, model)
+    if model == 0:
+        return None
+    if model not in MODELS:
+        raise FormatError(aerodyn.path, aerodyn.line(name), f"{name} from 0 to 8", str(model))
+    blade = read_input(aerodyn.file("ADBlFile(1)")).table("NumBlNds")
+    paths, columns = aerodyn.files("AFNames", "NumAFfiles"), polar_columns(aerodyn)
+    aerofoils = [aerofoil_constants(path, model, columns) for path in paths]
+    sections = [aerofoils[k - 1] for k in blade.integers("BlAFID")]
+    radius = hub_radius + blade.numbers("BlSpn")
+    start, end = aerodyn.number("UAStartRad", 0.0), aerodyn.number("UAEndRad", 1.0)
+    return UnsteadyAerofoils(
+        model=model,
+        active=(radius >= start * radius[-1]) & (radius <= end * radius[-1]),
+        sound_speed=aerodyn.positive("SpdSound", sound_speed),
+        **{key: np.array([section[key] for section in sections]) for key in sections[0]},
+    )
+
+
+def aerofoil_constants(path: Path, model: int, columns: tuple[int, ...]) -> dict[str, Any]:
+    """Return the fields of `UnsteadyAerofoils` for one aerofoil, with AeroDyn's defaults."""
+    source = _first_table(read_input(path))
+    if not source.flag("InclUAdata", True):
+        source = replace(source, entries={})
+    angle, lift, drag = polar_table(path, columns)
+    near = np.flatnonzero(np.abs(angle) <= _SEARCH_RANGE)
+    zero_lift_drag = source.number("Cd0", drag[near].min() if len(near) else drag.min())
+    normal_slope = lift_slope = zero_lift_angle = 0.0
+    if len(near) > 1 and np.ptp(drag[near]) > 0 and lift[near].max() >= _MIN_LIFT:
+        normal = lift * np.cos(angle) + (drag - zero_lift_drag) * np.sin(angle)
+        rows = _linear_rows(source, angle, normal, near[np.argmin(drag[near])])
+        normal_slope, intercept = np.polyfit(angle[rows], normal[rows], 1)
+        lift_slope = np.polyfit(angle[rows], lift[rows], 1)[0]
+        zero_lift_angle = -intercept / normal_slope if normal_slope else 0.0
+    slope = ("C_lalpha", lift_slope) if model in (HGM, OYE) else ("C_nalpha", normal_slope)
+    constant = np.ptp(lift) == 0 and np.ptp(drag) == 0
+    return {
+        "slope": source.number(*slope) * (not constant),
+        "zero_lift_angle": _angle(source, "alpha0", zero_lift_angle),
+        "zero_lift_drag": zero_lift_drag,
+        "wake_gains": (source.number("A1", 0.3), source.number("A2", 0.7)),
+        "wake_rates": (_positive(source, "b1", 0.14), _positive(source, "b2", 0.53)),
+        "pressure_lag": _positive(source, "T_p", 1.7),
+        "separation_lag": _positive(source, "T_f0", 3.0),
+        "filter_cutoff": _positive(source, "filtCutOff", 0.5),
+        "cutout": _angle(source, "UACutout", np.radians(45.0)),
+        "cutout_width": _angle(source, "UACutout_delta", np.radians(5.0)),
+    }
+
+
+def _first_table(source: InputFile) -> InputFile:
+    """The inputs above the first polar. Further tables repeat their names."""
+    end = source.line("NumAlf")
+    entries = {name: entry for name, entry in source.entries.items() if entry[0] < end}
+    return replace(source, entries=entries, repeated={})
+
+
+def _angle(source: InputFile, name: str, default: float) -> float:
+    return float(np.radians(source.number(name, np.degrees(default))))
+
+
+def _positive(source: InputFile, name: str, default: float) -> float:
+    """Files of cylinders have zeros here, which must not become poles at the origin."""
+    value = source.number(name, default)
+    return value if value > 0 else default
+
+
+def _linear_rows(source: InputFile, angle: np.ndarray, normal: np.ndarray, start: int) -> slice:
+    """Rows in the middle of the attached range, which extends from the row of minimum drag."""
+    centre = (angle[1:] + angle[:-1]) / 2
+    kernel = np.maximum(1 - ((centre[:, None] - centre) / _SMOOTHING_RADIUS) ** 2, 0) ** 3
+    slope = kernel @ _ratio(np.diff(normal), np.diff(angle)) / kernel.sum(axis=1)
+    first = max(int(np.searchsorted(centre, -_SEARCH_RANGE, "right")) - 1, 0)
+    last = min(int(np.searchsorted(centre, _SEARCH_RANGE)), len(centre) - 1)
+    start = min(max(start, first), last)
+
+    def end(direction: int, limit: int) -> float:
+        rows = np.arange(start, limit + direction, direction)
+        steepest = np.maximum.accumulate(slope[rows]).clip(np.interp(angle[start], centre, slope))
+        stop = next(iter(rows[slope[rows] < _SLOPE_FRACTION * steepest]), limit)
+        return angle[start] if stop == start else centre[stop - direction]
+
+    lower = _angle(source, "alphaLower", end(-1, first))
+    upper = _angle(source, "alphaUpper", end(1, last))
+    margin = _FIT_MARGIN * (upper - lower)
+    low = max(first, min(int(np.searchsorted(angle, lower + margin)), last - 1))
+    high = min(int(np.searchsorted(angle, upper - margin, "right")) - 1, last)
+    return slice(low, max(high, low + 1) + 1)
+
+
+def _ratio(rise: np.ndarray, step: np.ndarray) -> np.ndarray:
+    return np.divide(rise, step, out=np.zeros_like(rise), where=step != 0)

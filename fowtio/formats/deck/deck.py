@@ -1,0 +1,490 @@
+"""An OpenFAST deck: the primary file (.fst) and every file it names that the model needs."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, replace
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from fowtio.errors import FormatError, Problem
+from fowtio.formats.deck.account.entries import Entry, account, omissions
+from fowtio.formats.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
+from fowtio.formats.deck.inflowwind import INFLOWWIND, HubWind, InflowWind, read_inflowwind
+from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY, TOWER
+from fowtio.formats.deck.masses import from_origin, with_controls
+from fowtio.formats.deck.seastate import SEASTATE, DeckSea, deck_sea, on_current, read_seastate
+from fowtio.formats.deck.subdyn import read_subdyn
+from fowtio.formats.deck.turbine.condition import Condition, read_condition
+from fowtio.formats.deck.turbine.elastodyn import ELASTODYN, ElastoDyn, read_elastodyn
+from fowtio.formats.deck.turbine.servodyn import SERVODYN, ServoDyn, read_servodyn
+from fowtio.formats.format import Format
+from fowtio.formats.mooring.feamooring import feamooring_mooring, read_feamooring
+from fowtio.formats.mooring.map import map_mooring, read_map
+from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
+from fowtio.formats.openfast.input import InputFile, gives, misplaced, read_input
+from fowtio.formats.recording import recording
+from model.conventions import weight_stiffness
+from model.describe import brief_repr
+from model.dynamics.rigid_body import RigidBody, joined
+from model.hydro.strip.drag import drag_members
+from model.hydro.strip.inertia import inertia_elements
+from model.hydro.strip.members import ballast_body, growth_body
+from model.mooring.system import MooringSystem
+from model.turbine.structure.turbine import YawBearing
+from model.values import changed
+
+_REFUSED = {
+    "NRotors": ({}, (1,)),
+    "CompElast": ({3: "simplified ElastoDyn"}, (1, 2)),
+    "CompSub": ({2: "ExtPtfm"}, (0, 1)),
+    "CompHydro": ({}, (0, 1)),
+    "MHK": ({1: "fixed", 2: "floating"}, (0,)),
+}
+_MOORINGS: dict[int, tuple[Callable, Callable[..., MooringSystem]]] = {
+    1: (read_map, map_mooring),
+    2: (read_feamooring, feamooring_mooring),
+    3: (read_moordyn, moordyn_mooring),
+}
+
+_STANDSTILL = 0.01  # rad/s
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Deck:
+    """Content of an OpenFAST deck.
+
+    Attributes
+    ----------
+    duration : float
+        Of the run (TMax) [s].
+    gravity : float
+        [m/s²]
+    air_density, density : float
+        Of air and water [kg/m³].
+    depth : float
+        Of the water [m].
+    elastodyn : ElastoDyn
+        Its structure has the mass of SubDyn, the ballast of filled members and the masses of
+        structural control.
+    hydrodyn : HydroDyn or None
+        None on land.
+    servodyn : ServoDyn or None
+        None without ServoDyn or its file.
+    blades : Path or None
+        AeroDyn's file of the blades, None when it does not exist.
+    notes : tuple of Problem
+        What was noticed, assumed or simplified while reading.
+    misplaced : tuple of Problem
+        Lines in the wrong order, to which OpenFAST gives another meaning.
+    """
+
+    path: Path
+    title: str
+    duration: float
+    gravity: float
+    air_density: float
+    density: float
+    depth: float
+    elastodyn: ElastoDyn
+    hydrodyn: HydroDyn | None
+    sea: DeckSea | None
+    mooring: MooringSystem | None
+    mooring_path: Path | None
+    inflow: InflowWind | None
+    servodyn: ServoDyn | None
+    aerodynamics: bool
+    blades: Path | None
+    files: tuple[Path, ...]
+    notes: tuple[Problem, ...] = ()
+    misplaced: tuple[Problem, ...] = ()
+
+    __repr__ = brief_repr
+
+    @property
+    def not_modelled(self) -> tuple[Entry, ...]:
+        """The inputs that are not modelled or unknown, for any load case; read from the files."""
+        with recording() as record:
+            read_deck(self.path)
+        return omissions(account("main", self.path, record, has_controller=self.has_controller))
+
+    @cached_property
+    def condition(self) -> Condition:
+        """The state of rotor, generator and nacelle."""
+        elastodyn = read_input(self.elastodyn.path, ELASTODYN_MAIN)
+        return read_condition(elastodyn, self.servodyn, self.duration)
+
+    @cached_property
+    def wind(self) -> HubWind:
+        """The wind at the hub; FormatError if its files cannot be read."""
+        height = self.elastodyn.structure.hub_height
+        return self.inflow.at_hub(height, self.duration) if self.inflow else HubWind()
+
+    @property
+    def shear(self) -> float:
+        """Power-law exponent of the wind; that of the steady wind if a wind file is missing."""
+        try:
+            return self.wind.shear
+        except FormatError:
+            return self.inflow.input.number("PLexp", 0.0) if self.inflow else 0.0
+
+    @property
+    def upflow(self) -> float:
+        """Inclination of the wind [rad]."""
+        return float(np.radians(self.inflow.input.number("VFlowAng", 0.0))) if self.inflow else 0.0
+
+    @property
+    def yaw_bearing(self) -> YawBearing:
+        """Spring and damper of ServoDyn's yaw drive; none without ServoDyn."""
+        if self.servodyn is None:
+            return YawBearing()
+        servo = read_input(self.servodyn.path)
+        return YawBearing(
+            stiffness=servo.number("YawSpr", 0.0), damping=servo.number("YawDamp", 0.0)
+        )
+
+    @property
+    def can_operate(self) -> bool:
+        """Whether the deck alone gives the operating turbine, controlled or at a fixed speed."""
+        state = self.condition.state
+        simple = state == "fixed speed" or (self.has_torque_curve and state == "operating")
+        return self.has_controller or (simple and self.aerodynamics and self.blades is not None)
+
+    @property
+    def has_drag(self) -> bool:
+        """Whether HydroDyn has quadratic drag: of members, end plates or AddBQuad."""
+        if self.hydrodyn is None:
+            return False
+        elements = drag_members(self.hydrodyn.members, self.density)
+        return bool(len(elements) or np.any(self.hydrodyn.quadratic_damping))
+
+    @property
+    def has_controller(self) -> bool:
+        """Whether the deck gives a readable controller, and a rotor by blades or a table."""
+        discon = self.servodyn.discon if self.servodyn is not None else None
+        if self.servodyn is None or discon is None or not self.aerodynamics:
+            return False
+        published = discon.path == self.servodyn.path  # for the NREL 5 MW turbine alone
+        if published and abs(self.elastodyn.structure.rotor.diameter / 126.0 - 1) > 0.01:
+            return False
+        return discon.performance_file is not None or self.blades is not None
+
+    @property
+    def has_torque_curve(self) -> bool:
+        """Whether the deck has aerodynamics and OpenFAST's simple variable-speed control alone.
+
+        A constant torque, written as a curve that ends near standstill, holds one wind speed only
+        and is no control.
+        """
+        servodyn = self.servodyn
+        if servodyn is None or servodyn.controller != "built-in" or not self.aerodynamics:
+            return False
+        return servodyn.torque_curve is not None and servodyn.torque_curve.rated_speed > _STANDSTILL
+
+
+class DeckError(FormatError):
+    """Several files of a deck cannot be read.
+
+    Parameters
+    ----------
+    errors : list of FormatError
+        Path and line are those of the first.
+    """
+
+    def __init__(self, errors: list[FormatError]):
+        first = errors[0]
+        super().__init__(first.path, first.line, first.expected, first.found, first.hint)
+        self.errors = tuple(errors)
+        self.args = ("\n".join(str(e) for e in errors),)
+
+
+class _Errors:
+    """Collects the errors of the files of a deck, so that all are reported together."""
+
+    def __init__(self) -> None:
+        self.collected: list[FormatError] = []
+
+    def get(self, read: Callable[[], Any], default: Any = None) -> Any:
+        """Return what read() gives, or the default when it raises FormatError."""
+        try:
+            return read()
+        except FormatError as error:
+            self.collected.append(error)
+            return default
+
+    def raise_all(self) -> None:
+        """Raise the collected errors, a single one as it is."""
+        if len(self.collected) == 1:
+            raise self.collected[0]
+        if self.collected:
+            raise DeckError(self.collected)
+
+
+def read_deck(path: str | Path) -> Deck:
+    """Return an OpenFAST deck of FAST 8.08 to OpenFAST 5 with the files that the model needs.
+
+    AeroDyn's files need not be there. Hydrodynamic coefficients are read by
+    `fowtio.formats.deck.hydro.deck_hydro`, because a study may name others.
+
+    Parameters
+    ----------
+    path : path
+        Primary file (.fst).
+
+    Raises
+    ------
+    FormatError
+
+    Examples
+    --------
+    >>> deck = fowtio.read_deck("my_study/input/oc4.fst")
+    """
+    path = Path(path)
+    primary = read_input(path, PRIMARY)
+    if not primary.has("EDFile"):
+        raise FormatError(path, None, "an OpenFAST primary file (.fst) with EDFile", "none")
+    _refuse_modules(primary)
+    errors, notes = _Errors(), list(primary.notes)
+    gravity, elastodyn = errors.get(lambda: _turbine(primary), (np.nan, None))
+    hydrodyn, sea = errors.get(lambda: _water_modules(primary), (None, None))
+    depth, density = errors.get(lambda: _water(primary, sea), (np.inf, 1025.0))
+    servodyn = errors.get(lambda: _servodyn(primary))
+    inflow = errors.get(lambda: _inflow(primary))
+    substructure = errors.get(lambda: _substructure(primary))
+    water = None if errors.collected else {"depth": depth, "gravity": gravity, "density": density}
+    mooring, mooring_path = errors.get(lambda: _mooring(primary, water), (None, None))
+    errors.raise_all()
+    if servodyn is not None and servodyn.controls:
+        moved = from_origin(servodyn.controls, elastodyn.structure.reference_point)
+        servodyn = replace(servodyn, controls=moved)
+        structure = with_controls(elastodyn.structure, servodyn.controls)
+        elastodyn = replace(elastodyn, structure=structure)
+    if substructure is not None:
+        platform = joined([elastodyn.structure.platform, substructure])
+        structure = replace(elastodyn.structure, platform=platform)
+        elastodyn = replace(elastodyn, structure=structure)
+    if hydrodyn is not None:
+        hydrodyn, sea = _with_diffraction(hydrodyn, sea), on_current(sea, depth, gravity)
+        hydrodyn = _with_water_level(hydrodyn, primary, sea, density, gravity)
+        elastodyn, hydrodyn = _with_ballast(elastodyn, hydrodyn, density, gravity, notes)
+    modules = [elastodyn, servodyn, hydrodyn and hydrodyn.input, sea, sea and sea.input]
+    wet = [hydrodyn.path, sea.input.path] if hydrodyn is not None else []
+    controls = [c.path for c in servodyn.controls] if servodyn is not None else []
+    files = [path, *elastodyn.files, *wet, *controls, mooring_path, inflow and inflow.path]
+    if servodyn is not None and servodyn.discon is not None:
+        files += [servodyn.discon.path, servodyn.discon.performance_file]
+    return Deck(
+        path=path,
+        title=primary.lines[1].strip() if len(primary.lines) > 1 else "",
+        duration=primary.number("TMax", 0.0),
+        gravity=gravity,
+        air_density=_air_density(primary),
+        density=density,
+        depth=depth,
+        elastodyn=elastodyn,
+        hydrodyn=hydrodyn,
+        sea=sea,
+        mooring=mooring,
+        mooring_path=mooring_path,
+        inflow=inflow,
+        servodyn=servodyn,
+        aerodynamics=primary.integer("CompAero", 0) != 0,
+        blades=_blades(primary),
+        files=tuple(dict.fromkeys(f for f in files if f)),
+        notes=tuple(dict.fromkeys([*notes, *(n for m in modules if m for n in m.notes)])),
+        misplaced=tuple(_misplaced(path, *elastodyn.files[:2])),
+    )
+
+
+def _misplaced(primary: Path, elastodyn: Path, tower: Path) -> Iterator[Problem]:
+    """Check the order in the files whose input names OpenFAST ignores."""
+    for path, layout in ((primary, PRIMARY), (elastodyn, ELASTODYN_MAIN), (tower, TOWER)):
+        if pairs := misplaced(source := read_input(path, layout), layout):
+            listed = ", ".join(f"{name} as {other}" for name, other in pairs)
+            text = f"OpenFAST reads by position and takes {listed}. fowtio follows the names."
+            yield Problem(text, path, source.line(pairs[0][0]))
+
+
+def _air_density(primary: InputFile) -> float:
+    """Return AeroDyn's air density or, if that is DEFAULT, the primary file's."""
+    density = primary.number("AirDens", 1.225)
+    path = primary.optional_file("AeroFile") if primary.integer("CompAero", 0) else None
+    return read_input(path).number("AirDens", density) if path else density
+
+
+def _blades(primary: InputFile) -> Path | None:
+    """Return AeroDyn's file of the first blade, None when it is not there."""
+    try:
+        return read_input(primary.file("AeroFile")).file("ADBlFile(1)")
+    except FormatError:
+        return None
+
+
+def _refuse_modules(primary: InputFile) -> None:
+    """Raise FormatError for modules that describe another kind of machine or floater."""
+    for name, (known, allowed) in _REFUSED.items():
+        value = primary.integer(name, allowed[0])
+        if value not in allowed:
+            found = f"{value} ({known.get(value, 'unknown')})"
+            hint = "fowtio models a rigid floater with the turbine that ElastoDyn describes"
+            expected = f"{name} in {sorted(allowed)}"
+            raise FormatError(primary.path, primary.line(name), expected, found, hint)
+
+
+def _turbine(primary: InputFile) -> tuple[float, ElastoDyn]:
+    """Return gravity, of the primary file or (before OpenFAST 3) of ElastoDyn's, and ElastoDyn."""
+    path = primary.file("EDFile")
+    source = primary if primary.has("Gravity") else read_input(path, ELASTODYN_MAIN)
+    gravity = source.positive("Gravity")
+    beams = []
+    if primary.integer("CompElast", 1) == 2:
+        names = [f"BDBldFile({k})" for k in (1, 2, 3)]
+        beams = [primary.file(n) for n in names if primary.text(n).lower() != "unused"]
+    return gravity, read_elastodyn(path, gravity, beams, of_deck=True)
+
+
+def _inflow(primary: InputFile) -> InflowWind | None:
+    if primary.integer("CompInflow", 0) != 1:
+        return None
+    return read_inflowwind(primary.file("InflowFile"))
+
+
+def _substructure(primary: InputFile) -> RigidBody | None:
+    return read_subdyn(primary.file("SubFile")) if primary.integer("CompSub", 0) == 1 else None
+
+
+def _servodyn(primary: InputFile) -> ServoDyn | None:
+    """Return ServoDyn; None without it or without its file, which the account reports."""
+    path = primary.optional_file("ServoFile") if primary.integer("CompServo", 0) else None
+    return read_servodyn(path) if path else None
+
+
+def _water_modules(primary: InputFile) -> tuple[HydroDyn | None, DeckSea | None]:
+    """Return HydroDyn and the sea, of SeaState's file or (up to OpenFAST 3) of HydroDyn's."""
+    if primary.integer("CompHydro", 0) == 0:
+        return None, None
+    hydrodyn = read_hydrodyn(primary.file("HydroFile"))
+    if hydrodyn.input.has("WaveMod"):
+        return hydrodyn, deck_sea(hydrodyn.input)
+    if primary.integer("CompSeaSt", 0) == 1:
+        return hydrodyn, read_seastate(primary.file("SeaStFile"))
+    line = primary.line("CompSeaSt" if primary.has("CompSeaSt") else "CompHydro")
+    found = "no waves in HydroDyn's file and no SeaState"
+    raise FormatError(primary.path, line, "CompSeaSt 1 with HydroDyn", found)
+
+
+def _with_diffraction(hydrodyn: HydroDyn, sea: DeckSea) -> HydroDyn:
+    """Give members with the keyword MCF the diameter MCFD of the sea's file."""
+    if not any(member.diffracts for member in hydrodyn.members.segments):
+        return hydrodyn
+    members = replace(hydrodyn.members, diffraction_diameter=sea.input.positive("MCFD"))
+    return replace(hydrodyn, members=members)
+
+
+def _with_water_level(
+    hydrodyn: HydroDyn, primary: InputFile, sea: DeckSea, density: float, gravity: float
+) -> HydroDyn:
+    """Add the buoyancy of still water above mean sea level, so that the floater rises with it."""
+    level = sea.input.number("MSL2SWL", primary.number("MSL2SWL", 0.0))
+    if not level or hydrodyn.potential_flow:  # OpenFAST refuses the combination
+        return hydrodyn
+    members = inertia_elements(hydrodyn.members, density, gravity)
+    lift = level * members.stiffness[:, 2] if members else 0.0
+    return replace(hydrodyn, preload=hydrodyn.preload + lift)
+
+
+def _with_ballast(
+    elastodyn: ElastoDyn, hydrodyn: HydroDyn, density: float, gravity: float, notes: list[Problem]
+) -> tuple[ElastoDyn, HydroDyn]:
+    """Return the deck with marine growth and the fluid in filled members in its platform.
+
+    Where AddCLin holds the restoring moment of the ballast, it is taken out there.
+    """
+    if growth := growth_body(hydrodyn.members):
+        text = f"marine growth of {growth.mass:.6g} kg is part of the platform"
+        notes.append(Problem(text, hydrodyn.path, hydrodyn.input.line("NMGDepths")))
+        elastodyn = changed(elastodyn, "structure.platform", lambda own: joined([own, growth]))
+    body = ballast_body(hydrodyn.fillings, density)
+    if body is None:
+        return elastodyn, hydrodyn
+    line = hydrodyn.input.line("NFillGroups")
+    text = f"ballast of filled members, {body.mass:.6g} kg, is part of the platform"
+    if not hydrodyn.restores_ballast:
+        text += "; its restoring moment is in AddCLin (HydroDyn before OpenFAST 2.6)"
+        weight = weight_stiffness(body.mass, body.centre, gravity)
+        hydrodyn = replace(hydrodyn, stiffness=hydrodyn.stiffness - weight)
+    notes.append(Problem(text, hydrodyn.path, line))
+    platform = joined([elastodyn.structure.platform, body])
+    structure = replace(elastodyn.structure, platform=platform)
+    return replace(elastodyn, structure=structure), hydrodyn
+
+
+def _water(primary: InputFile, sea: DeckSea | None) -> tuple[float, float]:
+    """Return depth and density: those of the sea's file when given, else the primary file's."""
+    values = []
+    for name, own in (
+        ("WtrDpth", sea.depth if sea else None),
+        ("WtrDens", sea.density if sea else None),
+    ):
+        value = own if own is not None else primary.positive(name, None)
+        if sea is not None and value is None:
+            expected = f"{name} in the primary or the sea's file"
+            raise FormatError(primary.path, None, expected, "DEFAULT in both")
+        values.append(value)
+        if value is not None and value <= 0:
+            source = sea.input if sea and own is not None else primary
+            raise FormatError(source.path, source.line(name), f"{name} above zero", f"{value:g}")
+    depth, density = values
+    return depth if depth is not None else np.inf, density if density is not None else 1025.0
+
+
+def _mooring(
+    primary: InputFile, water: dict[str, float] | None
+) -> tuple[MooringSystem | None, Path | None]:
+    """Return the mooring system and its file.
+
+    Without the water, which an error in another file hides, only its form is checked.
+    """
+    kind = primary.integer("CompMooring", 0)
+    if kind == 0:
+        return None, None
+    if kind not in _MOORINGS:
+        expected = "MAP++ (1), FEAMooring (2), MoorDyn (3) or none (0)"
+        found = f"{kind} ({'OrcaFlex' if kind == 4 else 'unknown'})"
+        raise FormatError(primary.path, primary.line("CompMooring"), expected, found)
+    path = primary.file("MooringFile")
+    read, assemble = _MOORINGS[kind]
+    file = read(path)
+    return None if water is None else assemble(file, **water), path
+
+
+def _describe(deck: Deck) -> list[tuple[str, str]]:
+    water = f"water {deck.density:g} kg/m3, depth {deck.depth:g} m"
+    lines = "none"
+    if deck.mooring is not None and deck.mooring_path is not None:
+        lines = f"{len(deck.mooring.line_names)} lines ({deck.mooring_path.name})"
+    return [
+        ("title", deck.title),
+        ("environment", f"gravity {deck.gravity:g} m/s2, air {deck.air_density:g} kg/m3, {water}"),
+        *ELASTODYN.describe(deck.elastodyn),
+        *(HYDRODYN.describe(deck.hydrodyn) if deck.hydrodyn else [("hydrodynamics", "none")]),
+        *(SEASTATE.describe(deck.sea)[:2] if deck.sea else [("sea", "none")]),
+        *(SERVODYN.describe(deck.servodyn) if deck.servodyn else []),
+        *(INFLOWWIND.describe(deck.inflow) if deck.inflow else [("wind", "none")]),
+        ("rotor state", deck.condition.state),
+        ("moorings", lines),
+        ("files", ", ".join(f.name for f in deck.files)),
+        *(("not modelled", str(item)) for item in deck.not_modelled),
+    ]
+
+
+OPENFAST_DECK = Format(
+    name="OpenFAST deck (.fst)",
+    recognises=gives("EDFile", "CompElast"),
+    read=read_deck,
+    describe=_describe,
+    problems=lambda deck: [str(note) for note in deck.notes],
+)

@@ -1,0 +1,181 @@
+"""Hydrodynamic coefficients of a deck, from HydroDyn or from another file for the same water."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.hydrodyn import HydroDyn, PotentialFile
+from fowtio.formats.hydro.read import hydro_options, read_hydro
+from fowtio.formats.hydro.wamit import read_wamit
+from fowtio.formats.openfast.input import read_input
+from model.hydro.bodies import superposed
+from model.hydro.coefficients import (
+    EXCITATION_OFF,
+    SAME_WATER,
+    HydroCoefficients,
+    Note,
+    infinite_added_mass,
+    of_members,
+    with_members,
+)
+from model.hydro.strip.inertia import inertia_elements
+
+_UNITS = {"density": "kg/m3", "gravity": "m/s2", "depth": "m"}
+
+
+def deck_hydro(deck: Deck, path: Path | None = None, **options) -> HydroCoefficients:
+    """Return the coefficients that HydroDyn names, or those of another file, folder or stem.
+
+    They include the members outside the potential flow: those with PropPot False, or all of them
+    with PotMod 0 and no other file.
+
+    WAMIT files take density, gravity and depth from the deck, and the length scale WAMITULEN when
+    they are the deck's own (1 m otherwise). Any other format carries its water, which must be the
+    deck's within 1 %, and must have a hydrostatic stiffness. Displaced volume and centre of
+    buoyancy come from the file when it has them, else from HydroDyn (PtfmVol0). Raises FormatError.
+    """
+    if deck.hydrodyn is None or not (deck.hydrodyn.floats or path):
+        raise FormatError(
+            deck.path,
+            expected=(
+                "a deck with HydroDyn, and potential flow (PotMod 1) or members (PropPot False)"
+                " in it"
+            ),
+            found="none",
+            hint="Without hydrostatic forces the floater has no equilibrium",
+        )
+    water = {"density": deck.density, "gravity": deck.gravity, "depth": deck.depth}
+    members = inertia_elements(deck.hydrodyn.members, deck.density, deck.gravity)
+    if members is not None and members.position[:, 2].min(initial=0) < -deck.depth:
+        raise FormatError(
+            deck.hydrodyn.path,
+            expected=f"members above the seabed at {-deck.depth:g} m",
+            found=f"one down to {members.position[:, 2].min():g} m",
+        )
+    if path is None and not deck.hydrodyn.potential_flow:
+        assert members is not None  # a hull without wet members was rejected above
+        return of_members(members, **water)
+    potential = _potential_hydro(deck, path, water, options)
+    if members is None:
+        return potential
+    if potential.excitation is None or potential.hydrostatic_stiffness is None:
+        raise FormatError(
+            path or deck.hydrodyn.files[0].coefficients,
+            expected="excitation (.3) and hydrostatic stiffness (.hst)",
+            found="not both",
+        )
+    return with_members(potential, members)
+
+
+def _potential_hydro(
+    deck: Deck, path: Path | None, water: dict[str, float], options: dict
+) -> HydroCoefficients:
+    """Return the coefficients of the potential flow."""
+    assert deck.hydrodyn is not None
+    if path is None:
+        hydro = _switched(deck, deck.hydrodyn, _all_bodies(deck.hydrodyn, water | options))
+    else:
+        if {"length", "volume"} <= set(hydro_options(path)) and options.get("body") is None:
+            options = {"volume": deck.hydrodyn.volume or None} | options
+        hydro = file_hydro(Path(path), water, options)
+    centre = hydro.centre_of_buoyancy
+    if centre is None:
+        centre = np.append(deck.hydrodyn.centre_of_buoyancy, 0.0)
+    return replace(hydro, volume=hydro.volume or deck.hydrodyn.volume, centre_of_buoyancy=centre)
+
+
+def _all_bodies(hydrodyn: HydroDyn, options: dict[str, Any]) -> HydroCoefficients:
+    """Return the coefficients of all potential-flow bodies about the origin."""
+    parts = [_of_file(file, hydrodyn.yaw, options) for file in hydrodyn.files]
+    crests = np.array([file.waves.position for file in hydrodyn.files])
+    try:
+        hydro = superposed(parts, crests) if len(parts) > 1 or crests.any() else parts[0]
+    except ValueError as error:
+        line, hint = hydrodyn.input.line("PotFile"), "Compute the excitation for a full turn"
+        raise FormatError(hydrodyn.path, line, "common wave headings", str(error), hint) from None
+    if hydro.hydrostatic_stiffness is not None:  # HydroDyn takes the yaw column from PtfmCOBxt, yt
+        stiffness, lift = hydro.hydrostatic_stiffness.copy(), hydro.density * hydro.gravity
+        stiffness[3:5, 5] = -lift * hydrodyn.volume * hydrodyn.centre_of_buoyancy
+        hydro = replace(hydro, hydrostatic_stiffness=stiffness)
+    return _headings_turned(hydro, hydrodyn.yaw)
+
+
+def _of_file(file: PotentialFile, yaw: float, options: dict[str, Any]) -> HydroCoefficients:
+    """Return a set of files about the origin. The yaw [rad] does not rotate the hydrostatics."""
+
+    def read(angle: float) -> HydroCoefficients:
+        return read_wamit(
+            file.coefficients,
+            length=file.length_scale,
+            body=",".join(str(k + 1) for k in range(len(file.bodies))) if file.bodies[1:] else None,
+            point=[body.position for body in file.bodies],
+            rotation=[body.rotation + angle for body in file.bodies],
+            volume=[body.volume or 0.0 for body in file.bodies],
+            **options,
+        )
+
+    hydro = read(0.0)
+    if yaw:
+        hydro = replace(read(yaw), hydrostatic_stiffness=hydro.hydrostatic_stiffness)
+    return _headings_turned(hydro, file.waves.rotation)
+
+
+def _headings_turned(hydro: HydroCoefficients, angle: float) -> HydroCoefficients:
+    return hydro if hydro.heading is None else replace(hydro, heading=hydro.heading + angle)
+
+
+def _switched(deck: Deck, hydrodyn: HydroDyn, hydro: HydroCoefficients) -> HydroCoefficients:
+    """Remove the loads that ExctnMod 0 and RdtnMod 0 switch off, with a note.
+
+    A deck for linearisation keeps them, because OpenFAST forces these values on it.
+    """
+    off = not (hydrodyn.excitation_model and hydrodyn.radiation_model)
+    if not off or read_input(deck.path).flag("Linearize", False):
+        return hydro
+    if hydrodyn.excitation_model == 0 and hydro.excitation is not None:
+        note = EXCITATION_OFF
+        hydro = replace(hydro, excitation=0 * hydro.excitation, notes=(*hydro.notes, note))
+    if hydrodyn.radiation_model == 0:
+        note = Note("there is no radiation damping and the added mass is constant (RdtnMod 0)")
+        mass, zero = infinite_added_mass(hydro), np.zeros_like(hydro.added_mass)
+        hydro = replace(
+            hydro,
+            added_mass=zero + mass,
+            added_mass_zero=mass,
+            radiation_damping=zero,
+            notes=(*hydro.notes, note),
+        )
+    return hydro
+
+
+def file_hydro(
+    path: Path, water: Mapping[str, float | None], options: Mapping[str, Any]
+) -> HydroCoefficients:
+    """Return the coefficients of a study's HydroFile, with the options of `read_hydro`.
+
+    `water` has density, gravity and depth as far as they are known. They are passed to a format
+    that lacks them, and must otherwise agree with the file. The file needs a hydrostatic stiffness.
+    Raises FormatError.
+    """
+    given, known = {k: v for k, v in water.items() if v is not None}, hydro_options(path)
+    hydro = read_hydro(path, **{k: v for k, v in given.items() if k in known}, **options)
+    for name, wanted in given.items():
+        own, unit = getattr(hydro, name), _UNITS[name]
+        if own != wanted and not abs(own - wanted) <= SAME_WATER * wanted:
+            expected = f"coefficients for the model's {name}, {wanted:g} {unit}"
+            hint = "Recompute them for this water, or correct the deck or study"
+            raise FormatError(path, None, expected, f"{own:g} {unit}", hint)
+    if hydro.hydrostatic_stiffness is None:
+        hint = (
+            "A WAMIT set needs its .hst. A Capytaine file needs hydrostatics with mass properties "
+            "(HydroMass, HydroCM). A reference point off the origin needs a volume (HydroVolume)"
+        )
+        raise FormatError(path, None, "a hydrostatic stiffness", "none", hint)
+    return hydro

@@ -1,0 +1,203 @@
+"""InflowWind input files: the stationary wind at the hub, for every WindType."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import numpy as np
+from numpy.typing import ArrayLike
+
+from fowtio.errors import FormatError
+from fowtio.formats.deck.layouts import INFLOW, with_distinct_names
+from fowtio.formats.format import Format
+from fowtio.formats.openfast import wind_files
+from fowtio.formats.openfast.input import InputFile, gives, read_input
+from fowtio.formats.openfast.turbsim import WindField, hub_wind, read_turbsim
+from fowtio.formats.text import find_file
+
+_NEGLIGIBLE = 0.01  # of the wind speed, or rad
+
+
+@dataclass(frozen=True, kw_only=True)
+class HubWind:
+    """The stationary wind at the hub.
+
+    Attributes
+    ----------
+    speed, std : float
+        Mean and standard deviation [m/s].
+    heading : float
+        Direction of propagation, counter-clockwise from +x [rad].
+    shear : float
+        Power-law exponent that gives the vertical gradient at the hub.
+    omitted : tuple of str
+        What else the wind file contains.
+    """
+
+    speed: float = 0.0
+    std: float = 0.0
+    heading: float = 0.0
+    shear: float = 0.0
+    omitted: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class InflowWind:
+    """An InflowWind file. The wind files that it names need not exist until `at_hub` is called."""
+
+    path: Path
+    kind: str
+    turbsim: Path | None
+    input: InputFile
+
+    def at_hub(self, height: float, duration: float) -> HubWind:
+        """Return the wind at a height [m] during a run [s]; raise FormatError for its files."""
+        return _KINDS[self.input.integer("WindType")][1](self.input, height, duration)
+
+
+def read_inflowwind(path: str | Path) -> InflowWind:
+    """Read an InflowWind file of any version; raise FormatError."""
+    source = with_distinct_names(read_input(path, INFLOW))
+    kind = source.integer("WindType")
+    if kind not in _KINDS:
+        known = ", ".join(f"{k} ({name})" for k, (name, _) in _KINDS.items())
+        raise FormatError(source.path, source.line("WindType"), f"a WindType of {known}", str(kind))
+    turbsim = None
+    if kind == 3:
+        turbsim = source.path.parent / source.text("FileName_BTS").replace("\\", "/")
+    return InflowWind(path=source.path, kind=_KINDS[kind][0], turbsim=turbsim, input=source)
+
+
+def _heading(source: InputFile) -> float:
+    """PropagationDir is positive clockwise."""
+    return 0.0 - float(np.radians(source.number("PropagationDir", 0.0)))
+
+
+def _steady(source: InputFile, height: float, duration: float) -> HubWind:
+    shear = source.number("PLexp", 0.0)
+    speed = source.number("HWindSpeed") * (height / source.positive("RefHt", height)) ** shear
+    return HubWind(speed=abs(speed), heading=_heading(source) + np.pi * (speed < 0), shear=shear)
+
+
+def _uniform(source: InputFile, height: float, duration: float) -> HubWind:
+    """Return the mean over the run. The first and last rows apply beyond the times of the file."""
+    time, *columns = wind_files.read_uniform_wind(source.file("FileName_Uni"))
+    columns[1] = np.unwrap(np.radians(columns[1]))
+    samples = np.linspace(0.0, duration, 10_001)
+    speed, direction, vertical, lateral, exponent, linear, gust, upflow = (
+        np.interp(samples, time, column) for column in columns
+    )
+    reference = source.positive("RefHt_Uni")
+    slope = speed * linear / source.positive("RefLength") if linear.any() else 0.0
+    profile = speed * (height / reference) ** exponent
+    hub = profile + slope * (height - reference) + gust
+    if not (mean := float(hub.mean())):
+        return HubWind()
+    others: dict[str, ArrayLike] = {
+        f"variation of the speed ({hub.min():.3g} to {hub.max():.3g} m/s)": np.ptp(hub) / mean,
+        "variation of the direction": np.ptp(direction),
+        "upflow": vertical / mean + np.radians(upflow),
+        "horizontal shear": lateral,
+    }
+    return HubWind(
+        speed=abs(mean),
+        heading=_heading(source) - float(direction.mean()) + np.pi * (mean < 0),
+        shear=float(np.mean(exponent * profile + slope * height) / mean),
+        omitted=tuple(name for name, size in others.items() if np.abs(size).max() > _NEGLIGIBLE),
+    )
+
+
+def _of_field(source: InputFile, field: WindField, height: float) -> HubWind:
+    if not field.z[0] <= height <= field.z[-1]:
+        expected, found = (
+            f"a grid around the hub at {height:g} m",
+            f"{field.z[0]:g} to {field.z[-1]:g} m",
+        )
+        raise FormatError(field.source, None, expected, found)
+    u, v, w = hub_wind(replace(field, hub_height=height)).T.astype(float)
+    angle = float(np.radians(np.degrees(np.arctan2(v.mean(), u.mean())).round(1)))
+    along = u * np.cos(angle) + v * np.sin(angle)
+    profile = np.hypot(*field.velocity[..., :2].mean(axis=(0, 2), dtype=float).T)
+    return HubWind(
+        speed=float(along.mean()),
+        std=float(along.std()),
+        heading=_heading(source) + angle,
+        shear=round(float(np.polyfit(np.log(field.z), np.log(profile), 1)[0]), 3),
+        omitted=("upflow",) if abs(w.mean()) > _NEGLIGIBLE * along.mean() else (),
+    )
+
+
+def _turbsim(source: InputFile, height: float, duration: float) -> HubWind:
+    return _of_field(source, read_turbsim(source.file("FileName_BTS")), height)
+
+
+def _bladed(source: InputFile, height: float, duration: float) -> HubWind:
+    folder, root = source.path.parent, source.text("FileNameRoot")
+    files = (find_file(folder, root + end) or folder / (root + end) for end in (".wnd", ".sum"))
+    return _of_field(source, wind_files.read_bladed_field(*files), height)
+
+
+def _hawc(source: InputFile, height: float, duration: float) -> HubWind:
+    speed, reference, shear = source.number("URef"), source.positive("RefHt_Hawc"), 0.0
+    if (profile := source.integer("WindProfile")) == 1:
+        roughness = source.positive("Z0")
+        shear = float(1 / np.log(height / roughness))
+        speed *= float(np.log(height / roughness) / np.log(reference / roughness))
+    elif profile == 2:
+        shear = source.number("PLExp_Hawc")
+        speed *= (height / reference) ** shear
+    if (method := source.integer("ScaleMethod")) == 2:
+        std = source.number("SigmaFx")
+    else:
+        shape = (source.integer(f"n{axis}") for axis in "xyz")
+        centre = wind_files.read_hawc_centre(source.file("FileName_u"), *shape)
+        centre *= source.number("SFx") if method == 1 else 1.0
+        speed, std = speed + float(centre.mean()), float(centre.std())
+    return HubWind(speed=speed, std=std, heading=_heading(source), shear=shear)
+
+
+def _user(source: InputFile, height: float, duration: float) -> HubWind:
+    raise FormatError(source.path, source.line("WindType"), "steady wind or a file", "a routine")
+
+
+def _bladed_native(source: InputFile, height: float, duration: float) -> HubWind:
+    """The direction of the scaling file replaces PropagationDir."""
+    scaling = wind_files.read_bladed_scaling(source.file("FileNameRoot"))
+    speed, reference, intensity, direction, upflow, shear = scaling
+    if reference <= 0:
+        raise FormatError(source.file("FileNameRoot"), None, "REFHT above zero", f"{reference:g}")
+    return HubWind(
+        speed=speed * (height / reference) ** shear,
+        std=intensity * speed,
+        heading=0.0 - direction,
+        shear=shear,
+        omitted=("upflow",) if abs(upflow) > _NEGLIGIBLE else (),
+    )
+
+
+_KINDS: dict[int, tuple[str, Callable[[InputFile, float, float], HubWind]]] = {
+    1: ("steady", _steady),
+    2: ("uniform, from a file", _uniform),
+    3: ("TurbSim", _turbsim),
+    4: ("Bladed", _bladed),
+    5: ("HAWC", _hawc),
+    6: ("user-defined", _user),
+    7: ("Bladed native", _bladed_native),
+}
+
+
+def _describe(wind: InflowWind) -> list[tuple[str, str]]:
+    source, kind = wind.input, wind.kind
+    if kind == "steady":
+        kind += f", {source.number('HWindSpeed'):g} m/s at {source.text('RefHt', '?')} m"
+    return [("wind", kind), ("wind direction", f"{np.degrees(_heading(source)):g} deg")]
+
+
+INFLOWWIND = Format(
+    name="InflowWind input file",
+    recognises=gives("WindType", "HWindSpeed"),
+    read=read_inflowwind,
+    describe=_describe,
+)

@@ -1,0 +1,75 @@
+"""Masses that a deck has beside ElastoDyn's: ballast in filled members and structural control."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.formats.deck.turbine.servodyn import StructuralControl
+from model.dynamics.rigid_body import RigidBody, joined
+from model.turbine.structure.tower import Tower
+from model.turbine.structure.turbine import Rotor, TurbineStructure
+
+
+def from_origin(
+    controls: Sequence[StructuralControl], reference_point: np.ndarray
+) -> tuple[StructuralControl, ...]:
+    """Refer platform dampers to the origin; ServoDyn measures them from ElastoDyn's PtfmRef."""
+    return tuple(
+        replace(c, position=c.position + reference_point) if c.part == "platform" else c
+        for c in controls
+    )
+
+
+def with_controls(
+    structure: TurbineStructure, controls: Sequence[StructuralControl]
+) -> TurbineStructure:
+    """Return a turbine with the masses of its structural control fixed to their parts."""
+    for control in controls:
+        body = RigidBody(mass=control.mass, centre=control.position, inertia=np.zeros((3, 3)))
+        if control.part == "platform":
+            structure = replace(structure, platform=joined([structure.platform, body]))
+        elif control.part == "nacelle":
+            structure = replace(structure, nacelle=joined([structure.nacelle, body]))
+        elif control.part == "tower":
+            structure = replace(structure, tower=_with_tower_mass(structure.tower, control))
+        else:
+            structure = replace(structure, rotor=_with_blade_mass(structure.rotor, control))
+    return structure
+
+
+def _with_tower_mass(tower: Tower, control: StructuralControl) -> Tower:
+    """Return a tower with a mass on the element of its height.
+
+    The density rises to a peak as wide as two elements, whose integral is the mass and which is
+    zero in the middle of the neighbours.
+    """
+    step = 1 / tower.nodes
+    element = np.clip(control.position[2] / tower.length // step, 0, tower.nodes - 1)
+    peak = (element + 0.5 + np.array([-1, 0, 1])) * step
+    inside = peak[(peak >= 0) & (peak <= 1)]
+    station = np.union1d(tower.station, inside)
+    height = control.mass / (tower.length * step)
+    density = np.interp(station, tower.station, tower.mass_density)
+    density += np.interp(station, peak, [0.0, height, 0.0], left=0.0, right=0.0)
+    return replace(
+        tower,
+        station=station,
+        mass_density=density,
+        stiffness_fa=np.interp(station, tower.station, tower.stiffness_fa),
+        stiffness_ss=np.interp(station, tower.station, tower.stiffness_ss),
+    )
+
+
+def _with_blade_mass(rotor: Rotor, control: StructuralControl) -> Rotor:
+    """Return a rotor with a mass on each blade; the position counts from the blade's root."""
+    radius = rotor.node_radius[0] - (rotor.node_radius[1] - rotor.node_radius[0]) / 2
+    radius = radius + control.position[2]
+    index = int(np.searchsorted(rotor.node_radius, radius))
+    return replace(
+        rotor,
+        node_radius=np.insert(rotor.node_radius, index, radius),
+        node_mass=np.insert(rotor.node_mass, index, control.mass),
+    )

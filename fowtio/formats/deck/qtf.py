@@ -1,0 +1,259 @@
+"""Second-order wave forces: those that a deck's HydroDyn asks for, or those of another file."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.hydrodyn import HydroDyn
+from fowtio.formats.hydro.aqwa_lis import read_aqwa_bodies
+from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
+from fowtio.formats.hydro.common import choose_bodies, per_body
+from fowtio.formats.hydro.wamit import as_period
+from fowtio.formats.hydro.wamit_qtf import read_wamit_drift, read_wamit_second_order
+from fowtio.formats.text import find_file
+from model.hydro.bodies import HydroBody, body_motions, superposed_qtf
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.qtf import QTF, RELATIVE_STEP, newman_transfer
+
+DRIFT_USES = ("full", "newman", "mean", "none")
+SURFACE_DRAG = ("deck", "yes", "no")
+_ASKED = {  # names in HydroDyn's file: how the data are used, and the files that have them
+    "MnDrift": ("mean", (7, 8, 9, 10, 11, 12)),
+    "NewmanApp": ("newman", (7, 8, 9, 10, 11, 12)),
+    "DiffQTF": ("full", (10, 11, 12)),
+}
+_WORDS = {
+    "full": "full difference-frequency transfer functions",
+    "newman": "Newman's approximation",
+    "mean": "mean drift alone",
+}
+
+
+class NoSecondOrderFile(FormatError):
+    """A deck asks for second-order forces whose file is not there."""
+
+
+def deck_drift(deck: Deck, use: str = "full") -> QTF | None:
+    """Return the second-order forces at difference frequencies of a deck, None without any.
+
+    HydroDyn's rules hold: one of MnDrift, NewmanApp and DiffQTF names the kind of file beside the
+    coefficients; forces are zero outside its frequencies, and for modes that it lacks. `use` is the
+    most that is used of the data, one of DRIFT_USES. Raises FormatError.
+    """
+    if deck.hydrodyn is None or use == "none" or not (asked := _asked_file(deck.hydrodyn)):
+        return None
+    name, suffix = asked
+    use = max(use, _ASKED[name][0], key=DRIFT_USES.index)
+    return _limited(_of_bodies(deck, name, suffix, use), use, deck)
+
+
+def file_forces(
+    path: Path, hydro: HydroCoefficients, use: str, options: Mapping[str, Any], deck: Deck | None
+) -> tuple[QTF, QTF | None]:
+    """Return the forces of a study's DriftFile at difference and, for AQWA, at sum frequencies.
+
+    The options of the HydroFile apply: body, point, frequency and length. Raises FormatError.
+    """
+    step, sums = RELATIVE_STEP * hydro.frequency_scale, None
+    if path.suffix.lower() == ".qtf":
+        drift, sums = _aqwa(path, hydro, step, use, options.get("body"))
+    else:
+        length = deck.hydrodyn.length_scale if deck and deck.hydrodyn else 1.0
+        frequency = options.get("frequency", "period")
+        parts = _wamit(path, hydro, step, options.get("length", length), frequency)
+        chosen = choose_bodies(path, options.get("body"), range(1, len(parts) + 1))
+        parts, points = [parts[k] for k in chosen], options.get("point", np.zeros(3 * len(chosen)))
+        bodies = [HydroBody(position=p) for p in per_body(path, "a point", points, len(parts), 3)]
+        use = "newman" if use == "full" and parts[0].transfer is None else use
+        drift = _joined(parts, bodies, np.zeros((len(parts), 3)), use, hydro)
+    return _limited(drift, use, deck), sums if use == "full" else None
+
+
+def _limited(drift: QTF, use: str, deck: Deck | None) -> QTF:
+    """Return difference-frequency forces with the band of a deck and of their use."""
+    band = (0.0, 0.0 if use == "mean" else np.inf)
+    if use == "full" and deck and (water := deck.sea or deck.hydrodyn):
+        band = water.input.number("WvLowCOffD", 0.0), water.input.number("WvHiCOffD", np.inf)
+    return replace(drift, band=band, source=f"{drift.source}, {_WORDS[use]}")
+
+
+def stretches_waves(deck: Deck) -> bool:
+    """Return whether the deck extends the wave kinematics above still water (WaveStMod)."""
+    return deck.sea is not None and deck.sea.input.integer("WaveStMod", 0) != 0
+
+
+def deck_sum_forces(deck: Deck, use: str = "full") -> QTF | None:
+    """Return the second-order forces at sum frequencies of a deck (SumQTF), None without any.
+
+    Parameters
+    ----------
+    use : str
+        As of `deck_drift`; anything but "full" leaves them out.
+
+    Raises
+    ------
+    FormatError
+    """
+    if deck.hydrodyn is None or use != "full":
+        return None
+    hydrodyn = deck.hydrodyn.input
+    kind = hydrodyn.integer("SumQTF", 0)
+    if kind == 0 or not deck.hydrodyn.potential_flow:
+        return None
+    if kind not in (10, 11, 12):
+        expected = "SumQTF 0, 10, 11 or 12"
+        raise FormatError(deck.hydrodyn.path, hydrodyn.line("SumQTF"), expected, str(kind))
+    forces = _of_bodies(deck, "SumQTF", f".{kind}s", use)
+    water = deck.sea.input if deck.sea is not None else hydrodyn
+    return replace(
+        forces,
+        band=(water.number("WvLowCOffS", 0.0), water.number("WvHiCOffS", np.inf)),
+        source=f"{forces.source}, full sum-frequency transfer functions",
+    )
+
+
+def _step(deck: Deck) -> float:
+    """Return the frequency step [rad/s] of the integrals over pairs of waves."""
+    hydrodyn = deck.hydrodyn
+    assert hydrodyn is not None
+    length = max(np.cbrt(hydrodyn.volume), hydrodyn.members.length_scale)
+    length = length or deck.elastodyn.structure.hub_height / 4  # the volume is in HydroFile
+    return RELATIVE_STEP * float(np.sqrt(deck.gravity / length))
+
+
+def _asked_file(module: HydroDyn) -> tuple[str, str] | None:
+    """Return the switch that asks for difference-frequency forces, and the suffix of their file."""
+    hydrodyn = module.input
+    names = [n for n in _ASKED if hydrodyn.has(n) and hydrodyn.integer(n) != 0]
+    if not names or not module.potential_flow:
+        return None
+    name, kind = names[0], hydrodyn.integer(names[0])
+    kinds = _ASKED[name][1]
+    if len(names) > 1 or kind not in kinds:
+        expected = f"{name} 0 or one of {', '.join(map(str, kinds))}, and 0 for the other two"
+        found = ", ".join(f"{n} {hydrodyn.text(n)}" for n in names)
+        raise FormatError(module.path, hydrodyn.line(name), expected, found)
+    return name, f".{kind}d" if kind >= 10 else f".{kind}"
+
+
+def _file_beside(module: HydroDyn, stem: Path, suffix: str, name: str) -> Path:
+    """Return the file with a suffix beside the coefficients that a name in HydroDyn asks for."""
+    hydrodyn = module.input
+    path = find_file(stem.parent, stem.name + suffix)
+    if path is None:
+        hint = (
+            f"{name} {hydrodyn.text(name)} needs it; WaveDrift none in a study file leaves it out"
+        )
+        line = hydrodyn.line(name)
+        expected = f"a file {stem.name}{suffix}"
+        raise NoSecondOrderFile(module.path, line, expected, "none", hint)
+    return path
+
+
+def _of_bodies(deck: Deck, name: str, suffix: str, use: str) -> QTF:
+    """Return the forces on all bodies of a deck about the origin."""
+    module = deck.hydrodyn
+    assert module is not None
+    parts, bodies, crests = [], [], []
+    for file in module.files:
+        path = _file_beside(module, file.coefficients, suffix, name)
+        own = _wamit(path, deck, _step(deck), file.length_scale)
+        for part, body in zip(own, file.bodies, strict=False):
+            parts.append(replace(part, heading=part.heading + file.waves.rotation))
+            bodies.append(replace(body, rotation=body.rotation + module.yaw))
+            crests.append(file.waves.position)
+    forces = _joined(parts, bodies, np.array(crests), use, deck)
+    return replace(forces, heading=forces.heading + module.yaw)
+
+
+def _joined(
+    parts: Sequence[QTF],
+    bodies: Sequence[HydroBody],
+    crests: np.ndarray,
+    use: str,
+    water: Deck | HydroCoefficients,
+) -> QTF:
+    """Return the sum about the origin of forces in the axes of bodies; see `superposed_qtf`.
+
+    Newman's approximation is not linear, so it is applied before the forces are moved.
+    """
+    if np.array_equal(body_motions(bodies), np.eye(6)):
+        return parts[0] if use == "full" else replace(parts[0], transfer=None)
+    moved = []
+    for part, body in zip(parts, bodies, strict=True):
+        motion, transfer = body_motions([body]), part.transfer if use == "full" else None
+        if use == "newman":
+            transfer = np.array([newman_transfer(mean) for mean in part.mean])
+        transfer = None if transfer is None else transfer @ motion
+        moved.append(replace(part, mean=part.mean @ motion, transfer=transfer))
+    return superposed_qtf(moved, crests, water.depth, water.gravity)
+
+
+def _per_body(path: Path, force: np.ndarray, sums: bool, **grid: Any) -> list[QTF]:
+    """Split transfer functions (p, n, n, 6 k) or mean forces (p, n, 6 k) into their bodies."""
+    whole = force.ndim == 4
+    mean = np.einsum("pnnk->pnk", force) if whole else force
+    if not len(mean) or np.any(np.isnan(mean)):
+        expected = "forces of equal headings and equal periods for every period"
+        raise FormatError(path, None, expected, "fewer", "Is the file complete?")
+    return [
+        QTF(
+            mean=mean[..., k : k + 6].real * (not sums),
+            transfer=np.nan_to_num(force[..., k : k + 6]) if whole else None,
+            band=(0.0, np.inf),
+            source=path.name,
+            sums=sums,
+            **grid,
+        )
+        for k in range(0, force.shape[-1], 6)
+    ]
+
+
+def _wamit(
+    path: Path,
+    water: Deck | HydroCoefficients,
+    step: float,
+    length: float,
+    frequency: str = "period",
+) -> list[QTF]:
+    """Return the forces on each body of a WAMIT file."""
+    kind = path.suffix.lower()[-1:]
+    data = read_wamit_second_order(path) if kind in "ds" else read_wamit_drift(path)
+    period = as_period(path, data.period, frequency, length, water.depth, water.gravity)
+    same = np.flatnonzero(np.abs(np.diff(data.headings, axis=1)[:, 0]) < 1e-6)
+    modes, order = np.array(data.modes), np.argsort(-period)
+    powers = np.tile(np.repeat([1.0, 2.0], 3), (modes.max(initial=1) + 5) // 6)
+    force = np.zeros((len(same), *data.force.shape[1:-1], len(powers)), dtype=complex)
+    force[..., modes[modes > 0] - 1] = data.force[same][..., modes > 0]
+    force = force[:, order][:, :, order] if kind in "ds" else force[:, order]
+    force = force * (water.density * water.gravity * length**powers)
+    omega, heading = 2 * np.pi / period[order], np.radians(data.headings[same, 0])
+    return _per_body(path, force, kind == "s", omega=omega, heading=heading, step=step)
+
+
+def _aqwa(
+    path: Path, hydro: HydroCoefficients, step: float, use: str, body: str | None
+) -> tuple[QTF, QTF]:
+    """Return AQWA's difference and sum forces, moved from the centres of gravity in its listing."""
+    data = read_aqwa_qtf(path, body=body)
+    listing = find_file(path.parent, f"{path.stem}.lis")
+    if listing is None:
+        hint = "Its centre of gravity is the reference point of the moments"
+        raise FormatError(path, None, f"the listing {path.stem}.LIS beside it", "none", hint)
+    bodies, unit = read_aqwa_bodies(listing, body)
+    grid = {"omega": data.omega, "heading": np.radians(data.heading), "step": step}
+    crests = np.array([own.position for own in bodies])
+    drift, sums = (
+        _joined(
+            _per_body(path, unit * force, force is data.sum, **grid), bodies, crests, use, hydro
+        )
+        for force in (data.difference, data.sum)
+    )
+    return drift, sums

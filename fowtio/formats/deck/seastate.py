@@ -1,0 +1,267 @@
+"""Waves and current of a deck: SeaState's file, or HydroDyn's in decks older than SeaState."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import FormatError, Problem
+from fowtio.formats.deck.layouts import SEASTATE_FILE
+from fowtio.formats.format import Format
+from fowtio.formats.openfast.input import InputFile, gives, read_input
+from fowtio.formats.text import find_file, number_rows, read_lines
+from model.environment.current import Current, WavesOnCurrent, current_velocity
+from model.environment.sea import SeaState, default_gamma, regular_wave, seas_of_components
+
+WAVE_MODELS = {
+    0: "still water",
+    1: "regular waves",
+    2: "JONSWAP spectrum",
+    3: "white noise",
+    4: "spectrum of a user's routine",
+    5: "wave elevation from a file",
+    6: "wave kinematics from files",
+    7: "wave components from a file",
+}
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class DeckSea:
+    """Water of a deck.
+
+    Attributes
+    ----------
+    sea : SeaState or None
+        None for waves that have no spectrum.
+    more_seas : tuple of SeaState
+        Further components or directions of a wave file.
+    interaction : int
+        WvCrntMod: 1 for the Doppler shift, 2 if the current also changes the amplitudes.
+    wave_model : str
+        WaveMod as written.
+    density, depth : float or None
+        [kg/m³], [m]; None when left to the primary file.
+    current : Current or None
+        Without its depth, which is that of the deck.
+    notes : tuple of Problem
+        What was assumed.
+    """
+
+    sea: SeaState | None
+    more_seas: tuple[SeaState, ...]
+    interaction: int
+    wave_model: str
+    density: float | None
+    depth: float | None
+    current: Current | None
+    input: InputFile
+    notes: tuple[Problem, ...] = field(default=())
+
+
+def read_seastate(path: str | Path) -> DeckSea:
+    """Return the water of a SeaState file; see `deck_sea`.
+
+    Raises
+    ------
+    FormatError
+    """
+    return deck_sea(read_input(path, SEASTATE_FILE))
+
+
+def deck_sea(deck: InputFile) -> DeckSea:
+    """Return the water of an input file that has OpenFAST's waves section.
+
+    A regular wave becomes a narrow band with the same variance, a wave file its spectrum.
+
+    Parameters
+    ----------
+    deck : InputFile
+        SeaState's file, or HydroDyn's.
+
+    Raises
+    ------
+    FormatError
+    """
+    text = deck.text("WaveMod")
+    kind = re.match(r"\d+", text)
+    if kind is None:
+        raise FormatError(deck.path, deck.line("WaveMod"), "a number for WaveMod", text)
+    notes: list[Problem] = []
+    read = {0: _still, 1: _regular, 2: _jonswap, 3: _white_noise, 5: _elevation, 7: _components}
+    seas = read[int(kind[0])](deck, notes) if int(kind[0]) in read else []
+    if (interaction := deck.integer("WvCrntMod", 0)) not in (0, 1, 2):
+        raise FormatError(
+            deck.path, deck.line("WvCrntMod"), "WvCrntMod 0, 1 or 2", str(interaction)
+        )
+    return DeckSea(
+        sea=seas[0] if seas else None,
+        more_seas=tuple(seas[1:]),
+        interaction=interaction,
+        wave_model=text,
+        density=deck.positive("WtrDens", None),
+        depth=deck.positive("WtrDpth", None),
+        current=_current(deck),
+        input=deck,
+        notes=tuple(notes),
+    )
+
+
+def on_current(sea: DeckSea, depth: float, gravity: float) -> DeckSea:
+    """Return the waves as the current of the deck changes them (WvCrntMod)."""
+    if not (sea.interaction and sea.current and sea.sea):
+        return sea
+    (x, y, _), seas = current_velocity(sea.current, 0.0), []
+    for waves in (sea.sea, *sea.more_seas):
+        speed = float(x * np.cos(waves.heading) + y * np.sin(waves.heading))
+        effect = WavesOnCurrent(speed, depth, gravity, scaled=sea.interaction == 2)
+        seas.append(replace(waves, on_current=effect))
+    return replace(sea, sea=seas[0], more_seas=tuple(seas[1:]))
+
+
+def _still(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
+    return [SeaState(kind="still")]
+
+
+def _regular(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
+    """SeaState rounds the frequency, so that the wave repeats after WaveTMax."""
+    if deck.number("WaveHs") == 0:
+        return _still(deck, notes)
+    period, duration = deck.positive("WaveTp"), deck.number("WaveTMax", 0.0)
+    rounded = duration / round(duration / period) if duration >= period else period
+    if abs(rounded / period - 1) > 1e-3:
+        text = f"the wave period is {rounded:.4g} s as in OpenFAST, so that it divides WaveTMax"
+        notes.append(Problem(text, deck.path, deck.line("WaveTp")))
+    return [regular_wave(deck.positive("WaveHs"), rounded, _heading(deck))]
+
+
+def _jonswap(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
+    height, period = deck.number("WaveHs"), deck.number("WaveTp")
+    default = default_gamma(height, period) if height > 0 and period > 0 else None
+    gamma, (low, high) = deck.number("WavePkShp", default), _cutoffs(deck)
+    return [_sea(deck, "WaveHs", peak_period=period, gamma=gamma, low_cutoff=low, high_cutoff=high)]
+
+
+def _white_noise(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
+    band = tuple(limit / (2 * np.pi) for limit in _cutoffs(deck))
+    return [_sea(deck, "WvHiCOff", kind="white_noise", band=band)]
+
+
+def _cutoffs(deck: InputFile) -> tuple[float, float]:
+    """Return the range of the waves [rad/s], which ends at the Nyquist frequency of WaveDT."""
+    step = deck.number("WaveDT", 0.0)
+    nyquist = np.pi / step if step > 0 else np.inf
+    return deck.number("WvLowCOff"), min(deck.number("WvHiCOff"), nyquist)
+
+
+def _elevation(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
+    """Return the seas of a record of time [s] and elevation [m], up to WaveTMax."""
+    if (table := _wave_file(deck, ".Elev", 2, notes)) is None:
+        return []
+    if len(table) < 2 or np.any(np.diff(table[:, 0]) <= 0):
+        expected = "a wave record with at least two rows and ascending times"
+        raise FormatError(deck.path, deck.line("WvKinFile"), expected, deck.text("WvKinFile"))
+    step = np.diff(table[:, 0]).mean()
+    elevation = table[: max(round(deck.positive("WaveTMax") / step), 2), 1]
+    amplitude = 2 * np.abs(np.fft.rfft(elevation, norm="forward"))
+    omega = 2 * np.pi * np.fft.rfftfreq(len(elevation), step)
+    return _within_cutoffs(deck, omega, amplitude, np.full(len(omega), _heading(deck)))
+
+
+def _components(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
+    """Return the seas of rows of frequency [rad/s], height [m], heading [deg] and phase."""
+    if (table := _wave_file(deck, "", 4, notes)) is None:
+        return []
+    omega, height, heading, _ = table.reshape(-1, 4).T
+    return _within_cutoffs(deck, omega, np.abs(height) / 2, np.radians(heading))
+
+
+def _within_cutoffs(deck: InputFile, omega: np.ndarray, *columns: np.ndarray) -> list[SeaState]:
+    low, high = _cutoffs(deck)
+    inside = (omega > 0) & (omega >= low) & (omega <= high)
+    return seas_of_components(*(column[inside] for column in (omega, *columns)))
+
+
+def _wave_file(deck: InputFile, suffix: str, columns: int, notes) -> np.ndarray | None:
+    """Return the numbers of a wave file, None (with a note) when it is not there."""
+    name = deck.text("WvKinFile")
+    path = find_file(deck.path.parent, name + suffix) or find_file(deck.path.parent, name)
+    if path is None:
+        text = f"wave file {name}{suffix} not found: the deck gives no sea state"
+        notes.append(Problem(text, deck.path, deck.line("WvKinFile")))
+        return None
+    lines = read_lines(path)
+    start = next((i for i, line in enumerate(lines) if re.match(r"\s*[-+.\d]", line)), 0)
+    rows = [line for line in lines[start:] if not line.lstrip().startswith(("!", "#", "%"))]
+    row_text = f"a row of {columns} numbers"
+    return np.array(number_rows(path, rows, start + 1, (columns,), row_text))
+
+
+def _heading(deck: InputFile) -> float:
+    return float(np.radians(deck.number("WaveDir", 0.0)))
+
+
+def _current(deck: InputFile) -> Current | None:
+    """Return the standard current profile (CurrMod 1), None for others."""
+    if deck.integer("CurrMod", 0) != 1:
+        return None
+    default = _heading(deck) if deck.text("WaveMod") != "0" else 0.0  # as SeaState resets WaveDir
+    current = Current(
+        sub_surface=deck.number("CurrSSV0"),
+        sub_surface_heading=np.radians(deck.number("CurrSSDir", np.degrees(default))),
+        near_surface=deck.number("CurrNSV0"),
+        near_surface_depth=deck.number("CurrNSRef"),
+        near_surface_heading=np.radians(deck.number("CurrNSDir")),
+        depth_independent=deck.number("CurrDIV"),
+        depth_independent_heading=np.radians(deck.number("CurrDIDir")),
+    )
+    if current.near_surface and current.near_surface_depth <= 0:
+        line, text = deck.line("CurrNSRef"), deck.text("CurrNSRef")
+        raise FormatError(deck.path, line, "a depth above zero", text)
+    return None if current.still else current
+
+
+def _spreading(deck: InputFile) -> dict[str, float]:
+    """Return the spreading and its range. With one direction, SeaState has long-crested waves."""
+    if deck.integer("WaveDirMod", 0) != 1 or deck.integer("WaveNDir", 0) == 1:
+        return {}
+    exponent, span = deck.number("WaveDirSpread"), np.radians(deck.number("WaveDirRange", 360.0))
+    for name, wrong in (
+        ("WaveDirSpread", exponent <= 0),
+        ("WaveDirRange", not 0 < span <= 2 * np.pi),
+    ):
+        if wrong:
+            expected = f"{name} above zero (and up to 360 degrees)"
+            raise FormatError(deck.path, deck.line(name), expected, deck.text(name))
+    return {"spreading": exponent, "spreading_range": span}
+
+
+def _sea(deck: InputFile, name: str, **values) -> SeaState:
+    values |= {"significant_height": deck.number("WaveHs"), **_spreading(deck)}
+    heading = _heading(deck)
+    try:
+        return SeaState(heading=heading, **values)
+    except ValueError as error:
+        raise FormatError(deck.path, deck.line(name), "a possible sea", hint=str(error)) from None
+
+
+def _describe(sea: DeckSea) -> list[tuple[str, str]]:
+    kind = WAVE_MODELS.get(int(re.split(r"\D", sea.wave_model)[0]), "unknown")
+    if sea.sea is not None and sea.sea.peak_period is not None:
+        kind += f", Hs {sea.sea.significant_height:g} m, Tp {sea.sea.peak_period:g} s"
+    return [
+        ("sea", f"WaveMod {sea.wave_model}: {kind}" + ("" if sea.sea else ", no sea state")),
+        ("current", "steady" if sea.current else "none"),
+        ("depth", f"{sea.depth:g} m" if sea.depth else "of the primary file"),
+    ]
+
+
+SEASTATE = Format(
+    name="SeaState input file",
+    recognises=gives("WaveMod", "WaveHs"),
+    read=read_seastate,
+    describe=_describe,
+    problems=lambda sea: [str(note) for note in (*sea.input.notes, *sea.notes)],
+)

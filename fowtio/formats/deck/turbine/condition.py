@@ -1,0 +1,100 @@
+"""The state in which ElastoDyn's and ServoDyn's switches leave the turbine.
+
+The analysis is stationary. An event in the first half of the run has happened, and a later one has
+not; the account of inputs reports both.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from math import radians
+
+import numpy as np
+
+from fowtio.formats.deck.turbine.servodyn import ServoDyn
+from fowtio.formats.openfast.input import InputFile, read_input
+
+FEATHERED = np.radians(45.0)  # no turbine produces power at a larger blade pitch
+
+
+@dataclass(frozen=True, kw_only=True)
+class Condition:
+    """The state of rotor, generator and nacelle.
+
+    Attributes
+    ----------
+    fixed_speed : float or None
+        Of the rotor [rad/s]; None if it turns freely.
+    held_pitch : float or None
+        Of the blades [rad]; None under pitch control.
+    generating : bool
+        Whether the generator is connected.
+    azimuth : float or None
+        Of blade 1 from the top [rad]; None unless the rotor is locked from the start.
+    nacelle_yaw : float
+        Counter-clockwise from +x [rad].
+    """
+
+    fixed_speed: float | None
+    held_pitch: float | None
+    generating: bool
+    azimuth: float | None
+    nacelle_yaw: float
+
+    @property
+    def state(self) -> str:
+        """One of "parked", "idling", "fixed speed" (with fixed pitch) and "operating"."""
+        if self.fixed_speed == 0:
+            return "parked"
+        if self.held_pitch is None:
+            return "operating"
+        if abs(self.held_pitch) > FEATHERED:
+            return "idling"
+        if self.fixed_speed is not None:
+            return "fixed speed"
+        return "operating" if self.generating else "idling"
+
+
+def read_condition(elastodyn: InputFile, servodyn: ServoDyn | None, duration: float) -> Condition:
+    """Return the state in the middle of a run of this duration [s]; raise FormatError."""
+    speed, azimuth, time = None, None, duration / 2
+    if not elastodyn.flag("GenDOF", True):
+        speed = elastodyn.number("RotSpeed") * np.pi / 30
+    if speed == 0:
+        azimuth = radians(elastodyn.number("Azimuth", 0.0) - elastodyn.number("AzimB1Up", 0.0))
+    pitch: float | None = elastodyn.number("BlPitch(1)")
+    yaw, generating = elastodyn.number("NacYaw", 0.0), False
+    if servodyn is not None:
+        servo = read_input(servodyn.path)
+        pitch, generating = _pitch(servo, time, pitch), _generating(servo, time)
+        if elastodyn.flag("YawDOF", False) and servo.number("YawSpr", 0.0) > 0:
+            yaw = servo.number("NacYawF" if _begun(servo, "TYawManS", time) else "YawNeut", yaw)
+        braking = servo.integer("HSSBrMode", 0) == 1 and _begun(servo, "THSSBrDp", time)
+        if speed is None and braking and servo.number("HSSBrTqF") > 0:
+            speed = 0.0
+    return Condition(
+        fixed_speed=speed,
+        held_pitch=None if pitch is None else radians(pitch),
+        generating=generating,
+        azimuth=azimuth,
+        nacelle_yaw=radians(yaw),
+    )
+
+
+def _begun(servo: InputFile, event: str, time: float) -> bool:
+    return servo.number(event, np.inf) <= time
+
+
+def _pitch(servo: InputFile, time: float, initial: float | None) -> float | None:
+    """Return the held pitch [deg]. OpenFAST 5 holds PitNeut; earlier versions the initial pitch."""
+    if _begun(servo, "TPitManS(1)", time):
+        return servo.number("BlPitchF(1)")
+    if servo.integer("PCMode", 0) and servo.number("TPCOn", 0.0) <= time:
+        return None
+    return servo.number("PitNeut(1)", initial)
+
+
+def _generating(servo: InputFile, time: float) -> bool:
+    """A generator that starts at a speed (SpdGenOn) is taken to have reached it."""
+    started = not servo.flag("GenTiStr", True) or servo.number("TimGenOn", 0.0) <= time
+    return started and not (servo.flag("GenTiStp", True) and _begun(servo, "TimGenOf", time))

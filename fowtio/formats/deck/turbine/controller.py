@@ -1,0 +1,62 @@
+"""The controller of a deck, as ServoDyn's switches and generator efficiency modify it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.formats.deck.turbine.condition import Condition
+from fowtio.formats.deck.turbine.servodyn import ServoDyn, VariableSpeed
+from fowtio.formats.openfast.input import read_input
+from model.turbine.control.controller import PASS, RotorController, TorqueControl
+
+
+def deck_controller(servodyn: ServoDyn, condition: Condition, gear_ratio: float) -> RotorController:
+    """Return the library's controller, or the simple variable-speed control.
+
+    The switches that park a turbine do not apply, so that a study can still operate it.
+    """
+    curve = _curve_control(servodyn.torque_curve, gear_ratio) if servodyn.torque_curve else None
+    operating = condition.state == "operating"
+    pitch = condition.held_pitch
+    if servodyn.discon is None:
+        assert curve is not None
+        return RotorController(speed_filter=PASS, pitch=None, held_pitch=pitch or 0.0, torque=curve)
+    controller = servodyn.discon.controller
+    percent = read_input(servodyn.path).positive("GenEff", 100 * controller.torque.efficiency)
+    torque = curve or _with_efficiency(controller.torque, percent / 100)
+    if operating and not condition.generating:
+        torque = replace(torque, mode="none")
+    if operating and pitch is not None:
+        controller = replace(controller, pitch=None, held_pitch=pitch, smoother=None, feedback=())
+    return replace(controller, torque=torque)
+
+
+def _with_efficiency(law: TorqueControl, efficiency: float) -> TorqueControl:
+    """Return a torque law on a generator whose efficiency is not the one that the law assumes."""
+    ratio = efficiency / law.efficiency
+    gain = law.optimal_gain / ratio if law.mode == "power" else law.optimal_gain
+    return replace(
+        law, efficiency=efficiency, rated_power=law.rated_power * ratio, optimal_gain=gain
+    )
+
+
+def _curve_control(law: VariableSpeed, ratio: float) -> TorqueControl:
+    speed, torque = law.curve()
+    rated = law.rated_torque * ratio
+    return TorqueControl(
+        mode="curve",
+        rated_speed=law.rated_speed / ratio,
+        minimum_speed=0.0,
+        rated_torque=rated,
+        highest=rated,
+        transition=rated,
+        optimal_gain=law.optimal_gain * ratio**3,
+        switch_pitch=np.pi,  # never
+        constant_power=False,
+        rated_power=law.rated_torque * law.rated_speed * law.efficiency,
+        efficiency=law.efficiency,
+        curve_speed=speed / ratio,
+        curve_torque=torque * ratio,
+    )

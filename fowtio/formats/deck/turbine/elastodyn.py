@@ -1,0 +1,405 @@
+"""ElastoDyn input files (main, tower, blade) as the structure of a turbine."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import FormatError, Problem
+from fowtio.formats.deck.layouts import BLADE, ELASTODYN_MAIN, TOWER
+from fowtio.formats.format import Format
+from fowtio.formats.openfast.input import InputFile, InputTable, gives, read_input
+from fowtio.formats.text import find_file_or_beside, numbers
+from model.conventions import PLATFORM_DOFS
+from model.describe import brief_repr
+from model.dynamics.rigid_body import RigidBody
+from model.turbine.structure.blade import BLADE_DOFS, BLADE_MODES, Blade
+from model.turbine.structure.tower import TOWER_MODES, Tower
+from model.turbine.structure.turbine import Drivetrain, Rotor, TurbineStructure
+
+_PLATFORM_FLAGS = ("PtfmSgDOF", "PtfmSwDOF", "PtfmHvDOF", "PtfmRDOF", "PtfmPDOF", "PtfmYDOF")
+_TOWER_FLAGS = ("TwFADOF1", "TwFADOF2", "TwSSDOF1", "TwSSDOF2")
+ROTOR_FLAGS = {"nacelle_yaw": "YawDOF", "drivetrain": "DrTrDOF"} | dict(
+    zip(BLADE_DOFS, np.repeat(["FlapDOF1", "FlapDOF2", "EdgeDOF"], 3).tolist(), strict=True)
+)
+_BLADE_INPUTS = (  # of each mode: switch, stiffness, its factor, shape, damping, tuner
+    ("FlapDOF1", "FlpStff", "AdjFlSt", "BldFl1Sh", "BldFlDmp(1)", "FlStTunr(1)"),
+    ("FlapDOF2", "FlpStff", "AdjFlSt", "BldFl2Sh", "BldFlDmp(2)", "FlStTunr(2)"),
+    ("EdgeDOF", "EdgStff", "AdjEdSt", "BldEdgSh", "BldEdDmp(1)", ""),
+)
+_SHAPE_SUM = 0.0015  # OpenFAST's tolerance of the sum of a mode shape's coefficients
+_OLD_BLADE_NODES = 50  # FAST before 8.12 takes the blade nodes of AeroDyn; a fine grid is the limit
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class ElastoDyn:
+    """Content of an ElastoDyn file with its tower and blade files.
+
+    Attributes
+    ----------
+    dofs : tuple of str
+        The platform motions and tower modes that are switched on.
+    rotor_dofs : tuple of str
+        Likewise of yaw bearing, drivetrain and blades. BeamDyn's blades have all three modes.
+    locked_offset : (6,) array
+        Initial values of the platform motions that are switched off, otherwise zero [m, rad].
+    own_structure : TurbineStructure
+        That of the files alone, where `structure` has dampers, ballast or a substructure besides.
+    rotor_speed : float
+        [rad/s]
+    blade_pitch : float
+        [rad]
+    notes : tuple of Problem
+        What was noticed or simplified.
+    replaced : tuple of Problem
+        Those of the notes that say where a tower or blade file was found instead.
+    """
+
+    path: Path
+    structure: TurbineStructure
+    dofs: tuple[str, ...]
+    rotor_dofs: tuple[str, ...]
+    locked_offset: np.ndarray
+    own_structure: TurbineStructure
+    rotor_speed: float
+    blade_pitch: float
+    files: tuple[Path, ...]
+    replaced: tuple[Problem, ...]
+    notes: tuple[Problem, ...] = ()
+
+    __repr__ = brief_repr
+
+
+def read_elastodyn(
+    path: str | Path, gravity: float = 9.80665, beams: Sequence[Path] = (), *, of_deck: bool = False
+) -> ElastoDyn:
+    """Return an ElastoDyn deck with its tower and blade files.
+
+    Parameters
+    ----------
+    gravity : float
+        [m/s²]
+    beams : sequence of Path
+        BeamDyn files of the blades, which then have the masses given there, and the stiffness and
+        the modes of ElastoDyn's blade file.
+    of_deck : bool
+        The paths of tower and blade files must exist, as in OpenFAST. Otherwise a file of the same
+        name beside this one replaces a missing one.
+
+    Raises
+    ------
+    FormatError
+    """
+    deck = read_input(path, ELASTODYN_MAIN)
+    notes = list(deck.notes)
+    blades = deck.integer("NumBl")
+    if not 1 <= blades <= 3:
+        raise FormatError(deck.path, deck.line("NumBl"), "1 to 3 blades", deck.text("NumBl"))
+    replaced: dict[Path, Problem] = {}
+
+    def named(name: str) -> Path:
+        text = deck.text(name)
+        beside = None if of_deck or not text else find_file_or_beside(deck.path.parent, text)
+        if beside is None or deck.optional_file(name):
+            return deck.file(name)
+        note = f"{text} does not exist, so the file of that name beside this one is used"
+        replaced.setdefault(beside, Problem(note, deck.path, deck.line(name)))
+        return beside
+
+    tower = read_input(named("TwrFile"), TOWER)
+    blade_files = list(beams[:blades]) or [named(f"BldFile({k + 1})") for k in range(blades)]
+    structure = TurbineStructure(
+        tower=_tower(deck, tower, notes),
+        nacelle=_nacelle(deck),
+        rotor=_rotor(deck, blade_files, bool(beams), notes),
+        platform=_platform(deck),
+        accelerometer=np.array([deck.number(n) for n in ("NcIMUxn", "NcIMUyn", "NcIMUzn")]),
+        gravity=gravity,
+        reference_point=np.array([deck.number(f"PtfmRef{c}t", 0.0) for c in "xyz"]),
+        blade=_blade(deck, named, bool(beams), notes),
+        drivetrain=Drivetrain(
+            generator_inertia=deck.number("GenIner", 0.0),
+            gear_ratio=deck.number("GBRatio", 1.0),
+            efficiency=deck.positive("GBoxEff", 100.0) / 100,
+            stiffness=deck.number("DTTorSpr", 0.0),
+            damping=deck.number("DTTorDmp", 0.0),
+        ),
+    )
+    flags = zip(PLATFORM_DOFS + TOWER_MODES, _PLATFORM_FLAGS + _TOWER_FLAGS, strict=True)
+    dofs = tuple(dof for dof, flag in flags if deck.flag(flag))
+    initial = [0.0 if d in dofs else deck.number(f"Ptfm{d.title()}", 0.0) for d in PLATFORM_DOFS]
+    if locked := [flag for flag in _PLATFORM_FLAGS if not deck.flag(flag)]:
+        text = (
+            f"{', '.join(locked)} off: these motions are locked unless a study lists them in DOFs"
+        )
+        notes.append(Problem(text, deck.path, deck.line(locked[0])))
+    return ElastoDyn(
+        path=deck.path,
+        structure=structure,
+        dofs=dofs,
+        rotor_dofs=tuple(
+            dof
+            for dof, flag in ROTOR_FLAGS.items()
+            if deck.flag(flag, False) or (beams and dof in BLADE_DOFS)
+        ),
+        locked_offset=np.append(initial[:3], np.radians(initial[3:])),
+        own_structure=structure,
+        rotor_speed=deck.number("RotSpeed") * np.pi / 30,
+        blade_pitch=np.radians(deck.number("BlPitch(1)")),
+        files=(deck.path, tower.path, *dict.fromkeys(blade_files)),
+        notes=(*notes, *tower.notes, *replaced.values()),
+        replaced=tuple(replaced.values()),
+    )
+
+
+def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
+    columns = "HtFract TMassDen TwFAStif TwSSStif"
+    table = tower.table(header="HtFract", rows=tower.integer("NTwInpSt"), columns=columns)
+    if len(table) == 1:  # a uniform tower
+        top = ["1", *table.rows[0][1:]]
+        table = replace(table, rows=[*table.rows, top], numbers_of_lines=table.numbers_of_lines * 2)
+    _check_stations(table, "HtFract", distinct=True)
+    if not deck.number("TowerBsHt") < deck.number("TowerHt"):
+        expected = f"TowerHt above TowerBsHt ({deck.number('TowerBsHt'):g})"
+        raise FormatError(deck.path, deck.line("TowerHt"), expected, deck.text("TowerHt"))
+    groups = ("TwFAM1Sh", "TwFAM2Sh", "TwSSM1Sh", "TwSSM2Sh")
+    return Tower(
+        base_height=deck.number("TowerBsHt"),
+        top_height=deck.number("TowerHt"),
+        station=table.numbers("HtFract"),
+        mass_density=_positive(table, "TMassDen") * tower.number("AdjTwMa"),
+        stiffness_fa=_positive(table, "TwFAStif") * tower.number("AdjFASt"),
+        stiffness_ss=_positive(table, "TwSSStif") * tower.number("AdjSSSt"),
+        modes=np.array([_mode_shape(tower, group, notes) for group in groups]),
+        damping_ratio=np.array(
+            [tower.number(f"Twr{d}Dmp({k})") / 100 for d in ("FA", "SS") for k in (1, 2)]
+        ),
+        stiffness_tuner=np.array(
+            [tower.number(f"{d}StTunr({k})") for d in ("FA", "SS") for k in (1, 2)]
+        ),
+        nodes=_node_count(deck, "TwrNodes"),
+    )
+
+
+def _mode_shape(file: InputFile, group: str, notes: list[Problem]) -> np.ndarray:
+    """Return the coefficients of a mode shape, whose sum is 1 within OpenFAST's tolerance."""
+    shape = np.array([file.number(f"{group}({k})") for k in range(2, 7)])
+    line, total = file.line(f"{group}(2)"), shape.sum()
+    if abs(total - 1) > _SHAPE_SUM:
+        expected = f"coefficients of {group} that sum to 1"
+        raise FormatError(file.path, line, expected, f"{total:g}")
+    if abs(total - 1) > 5e-4:
+        notes.append(Problem(f"{group} sums to {total:.6g}, not 1", file.path, line))
+    return shape
+
+
+def _node_count(deck: InputFile, name: str) -> int:
+    if not 1 <= deck.integer(name) <= 10_000:
+        raise FormatError(deck.path, deck.line(name), "1 to 10000 nodes", deck.text(name))
+    return deck.integer(name)
+
+
+def _check_stations(table: InputTable, name: str, *, distinct: bool = False) -> None:
+    """Raise FormatError unless the stations of distributed properties go from 0 to 1."""
+    values, lines = table.numbers(name), table.numbers_of_lines
+    if len(values) < 2:
+        line = lines[0] if lines else None
+        expected = f"two rows or more in the table of {name}"
+        raise FormatError(table.path, line, expected, str(len(values)))
+    if abs(values[0]) > 1e-6 or abs(values[-1] - 1) > 1e-6:
+        found = f"{values[0]:g} to {values[-1]:g}"
+        raise FormatError(table.path, lines[0], f"{name} from 0 to 1", found)
+    steps = np.diff(values)
+    falling = np.flatnonzero(steps <= 0 if distinct else steps < 0)
+    if len(falling):
+        k = int(falling[0]) + 1
+        raise FormatError(table.path, lines[k], f"ascending {name}", f"{values[k]:g}")
+
+
+def _positive(table: InputTable, name: str) -> np.ndarray:
+    values = table.numbers(name)
+    wrong = np.flatnonzero(values <= 0)
+    if len(wrong):
+        line, found = table.numbers_of_lines[wrong[0]], f"{values[wrong[0]]:g}"
+        raise FormatError(table.path, line, f"{name} above zero", found)
+    return values
+
+
+def _nacelle(deck: InputFile) -> RigidBody:
+    """Return nacelle and yaw bearing on the tower top as one body.
+
+    The file's yaw inertia is about the yaw axis.
+    """
+    mass, bearing = deck.number("NacMass"), deck.number("YawBrMass")
+    centre = np.array([deck.number(n) for n in ("NacCMxn", "NacCMyn", "NacCMzn")])
+    minimum = mass * (centre[0] ** 2 + centre[1] ** 2)
+    yaw = deck.number("NacYIner") - minimum
+    if yaw < 0:
+        expected = f"at least {minimum:.4g} (mass times offset squared)"
+        raise FormatError(deck.path, deck.line("NacYIner"), expected, deck.text("NacYIner"))
+    total = mass + bearing
+    joint = mass * centre / total if total > 0 else centre
+    spread = mass * np.outer(centre - joint, centre - joint) + bearing * np.outer(joint, joint)
+    inertia = np.diag([0, 0, yaw]) + np.trace(spread) * np.eye(3) - spread
+    return RigidBody(mass=total, centre=joint, inertia=inertia)
+
+
+def _rotor(
+    deck: InputFile, blade_files: Sequence[Path], beams: bool, notes: list[Problem]
+) -> Rotor:
+    """Return the rotor with blades alike: the mean of theirs."""
+    hub_radius, tip_radius = deck.number("HubRad"), deck.number("TipRad")
+    if not 0 <= hub_radius < tip_radius:
+        expected = f"TipRad above HubRad ({hub_radius:g})"
+        raise FormatError(deck.path, deck.line("TipRad"), expected, deck.text("TipRad"))
+    x = _blade_nodes(deck)
+    step = (tip_radius - hub_radius) / len(x)
+    read = _beam_mass if beams else _blade_mass
+    density = {path: read(path, x, notes) for path in dict.fromkeys(blade_files)}
+    blades = np.arange(1, len(blade_files) + 1)
+    tip = np.array([deck.number(f"TipMass({k})", 0.0) for k in blades])
+    cone = np.radians([deck.number(f"PreCone({k})") for k in blades])
+    mass = np.array([density[path] * step for path in blade_files])
+    tilt, overhang = np.radians(deck.number("ShftTilt")), deck.number("OverHang")
+    radius = np.append(hub_radius + x * (tip_radius - hub_radius), tip_radius)
+    moments = np.column_stack([mass, tip]) @ radius
+    return Rotor(
+        blades=len(blade_files),
+        tilt=tilt,
+        cone=cone.mean(),
+        apex=np.array(
+            [overhang * np.cos(tilt), 0.0, deck.number("Twr2Shft") + overhang * np.sin(tilt)]
+        ),
+        hub_mass=deck.number("HubMass"),
+        hub_inertia=deck.number("HubIner"),
+        hub_offset=deck.number("HubCM"),
+        node_radius=radius,
+        node_mass=np.append(mass.mean(axis=0), tip.mean()),
+        diameter=2 * tip_radius * np.cos(cone.mean()),
+        imbalance=tuple((moments / moments.mean() - 1).tolist()) if np.ptp(moments) else (),
+    )
+
+
+def _blade_nodes(deck: InputFile) -> np.ndarray:
+    """Return the midpoints of the blade elements as fractions of the length."""
+    count = _node_count(deck, "BldNodes") if deck.has("BldNodes") else _OLD_BLADE_NODES
+    return (np.arange(count) + 0.5) / count
+
+
+def _blade(
+    deck: InputFile, named: Callable[[str], Path], beams: bool, notes: list[Problem]
+) -> Blade | None:
+    """Return stiffness and modes of the first blade; None if no mode has usable data.
+
+    Faulty data are an error only if ElastoDyn's switch makes their mode free.
+    """
+    x, three = _blade_nodes(deck), deck.integer("NumBl") == 3
+    found = {}
+    for mode, (switch, column, factor, shape, damping, tuner) in zip(
+        BLADE_MODES, _BLADE_INPUTS, strict=True
+    ):
+        needed = three and not beams and deck.flag(switch, False)
+        try:
+            blade = read_input(named("BldFile(1)"), BLADE)
+            table = blade.table(header="BlFract", rows=blade.integer("NBlInpSt"))
+            _check_stations(table, "BlFract")
+            station = table.numbers("BlFract")
+            twist = np.interp(x, station, np.radians(table.numbers("StrcTwst")))
+            found[mode] = (
+                np.interp(x, station, _positive(table, column)) * blade.positive(factor),
+                _mode_shape(blade, shape, notes if needed or beams else []),
+                blade.number(damping) / 100,
+                blade.positive(tuner) if tuner else 1.0,
+            )
+        except FormatError as error:
+            if needed:
+                raise
+            if beams:
+                text = f"BeamDyn's blades are rigid where ElastoDyn's data are unusable: {error}"
+                notes.append(Problem(text, deck.path))
+    if not found:
+        return None
+    stand_in = next(iter(found.values()))
+    stiffness, modes, ratios, tuners = zip(
+        *(found.get(mode, stand_in) for mode in BLADE_MODES), strict=True
+    )
+    return Blade(
+        root_radius=deck.number("HubRad"),
+        length=deck.number("TipRad") - deck.number("HubRad"),
+        twist=twist,
+        stiffness_flap=stiffness[0],
+        stiffness_edge=stiffness[2],
+        modes=np.array(modes),
+        damping_ratio=np.array(ratios),
+        stiffness_tuner=np.array(tuners),
+        known=tuple(found),
+    )
+
+
+def _blade_mass(path: Path, x: np.ndarray, notes: list[Problem]) -> np.ndarray:
+    """Return the mass per length [kg/m] of ElastoDyn's blade at fractions x of its length."""
+    blade = read_input(path, BLADE)
+    notes.extend(blade.notes)
+    table = blade.table(header="BlFract", rows=blade.integer("NBlInpSt"))
+    _check_stations(table, "BlFract")
+    density = table.numbers("BMassDen") * blade.number("AdjBlMs")
+    return np.interp(x, table.numbers("BlFract"), density)
+
+
+def _beam_mass(path: Path, x: np.ndarray, notes: list[Problem]) -> np.ndarray:
+    """Return the mass per length [kg/m] of BeamDyn's blade at fractions x of its length.
+
+    Each station has a line with its fraction, a stiffness matrix and a mass matrix of six rows.
+    """
+    blade = read_input(read_input(path).file("BldFile"))
+    rows = [(i, _plain(line)) for i, line in enumerate(blade.lines, start=1)]
+    rows = [(i, row) for i, row in rows if len(row) in (1, 6)]
+    starts = [k for k, (_, row) in enumerate(rows) if len(row) == 1 and k + 12 < len(rows)]
+    count = blade.integer("station_total")
+    if len(starts) != count or any(len(rows[k + 7][1]) != 6 for k in starts):
+        line = blade.line("station_total")
+        expected = f"{count} stations with two matrices of 6 rows each"
+        raise FormatError(blade.path, line, expected, f"{len(starts)}")
+    return np.interp(x, [rows[k][1][0] for k in starts], [rows[k + 7][1][0] for k in starts])
+
+
+def _plain(line: str) -> list[float]:
+    """Return the numbers of a line that has nothing else, else none."""
+    try:
+        return numbers(line)
+    except ValueError:
+        return []
+
+
+def _platform(deck: InputFile) -> RigidBody:
+    inertia = np.diag([deck.number(n) for n in ("PtfmRIner", "PtfmPIner", "PtfmYIner")])
+    for name, (i, j) in {"PtfmXYIner": (0, 1), "PtfmYZIner": (1, 2), "PtfmXZIner": (0, 2)}.items():
+        inertia[i, j] = inertia[j, i] = deck.number(name, 0.0)
+    centre = [deck.number(n) for n in ("PtfmCMxt", "PtfmCMyt", "PtfmCMzt")]
+    return RigidBody(mass=deck.number("PtfmMass"), centre=np.array(centre), inertia=inertia)
+
+
+def _describe(deck: ElastoDyn) -> list[tuple[str, str]]:
+    s = deck.structure
+    centre = ", ".join(f"{v:g}" for v in s.platform.centre)
+    return [
+        ("degrees of freedom", ", ".join(deck.dofs) or "none"),
+        (
+            "tower",
+            f"{s.tower.base_height:g} to {s.tower.top_height:g} m, hub at {s.hub_height:.4g} m",
+        ),
+        ("rotor", f"{s.rotor.blades} blades, diameter {s.rotor.diameter:.4g} m"),
+        ("platform", f"{s.platform.mass:.6g} kg, centre ({centre}) m"),
+    ]
+
+
+ELASTODYN = Format(
+    name="ElastoDyn input file",
+    recognises=gives("TwrFile", "PtfmMass"),
+    read=read_elastodyn,
+    describe=_describe,
+    problems=lambda deck: [str(note) for note in deck.notes],
+)

@@ -1,0 +1,278 @@
+"""ServoDyn input files: structural control (tuned masses and liquid columns) and the controller."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import FormatError, Problem
+from fowtio.formats.deck.layouts import SERVO, STRUCTURAL_CONTROL
+from fowtio.formats.deck.turbine.baseline_control import baseline_control
+from fowtio.formats.format import Format
+from fowtio.formats.openfast.discon import DISCON, Discon, read_discon
+from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
+from fowtio.formats.text import find_file, read_bytes
+from model.conventions import freeze
+
+_PARTS = {"S": "platform", "T": "tower", "N": "nacelle", "B": "blade"}
+_OLD_PARTS = {"N": "nacelle", "T": "tower"}  # CompNTMD and CompTTMD, up to OpenFAST 2.5
+_INDEPENDENT, _OMNI_XY, _OMNI_XYZ, _LIQUID = 1, 2, 3, 5  # StC_DOF_MODE of OpenFAST 5
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class StructuralControl:
+    """A mass on a part of the turbine that moves against springs and dampers.
+
+    Attributes
+    ----------
+    name : str
+        Stem of its file.
+    line : int
+        Line of StC_DOF_MODE.
+    part : str
+        'platform', 'tower', 'nacelle' or 'blade'.
+    position : (3,) array
+        From the origin of the part (tower: its base; nacelle: tower top; blade: root) [m].
+    mass : float
+        Total [kg].
+    axis : (k, 3) array
+        Directions in which a mass is free; none for a fixed mass.
+    free_mass, stiffness, damping : (k,) array
+        Mass [kg], spring [N/m] and damper [N s/m] along each axis.
+    """
+
+    name: str
+    path: Path
+    line: int
+    part: str
+    position: np.ndarray
+    mass: float
+    axis: np.ndarray
+    free_mass: np.ndarray
+    stiffness: np.ndarray
+    damping: np.ndarray
+
+    def __post_init__(self) -> None:
+        freeze(
+            self, position=(3,), axis=("k", 3), free_mass=("k",), stiffness=("k",), damping=("k",)
+        )
+
+
+@dataclass(frozen=True, kw_only=True)
+class VariableSpeed:
+    """OpenFAST's simple variable-speed control, on the generator's shaft.
+
+    Attributes
+    ----------
+    rated_speed : float
+        [rad/s]
+    rated_torque : float
+        [N m]
+    optimal_gain : float
+        Torque over the square of the speed below rated [N m s²/rad²].
+    slip : float
+        Of the transition to rated torque, as a fraction.
+    efficiency : float
+        Of the generator [-].
+    """
+
+    rated_speed: float
+    rated_torque: float
+    optimal_gain: float
+    slip: float
+    efficiency: float
+
+    def curve(self) -> tuple[np.ndarray, np.ndarray]:
+        """Return speeds (k) [rad/s] and torques (k) [N m] of the static curve."""
+        synchronous = self.rated_speed / (1 + self.slip)
+        slope = self.rated_torque / (self.rated_speed - synchronous)
+        root = slope * (slope - 4 * self.optimal_gain * synchronous)
+        switch = self.rated_speed
+        if self.optimal_gain > 0 and root > 0:
+            switch = (slope - np.sqrt(root)) / (2 * self.optimal_gain)
+        low = np.linspace(0, switch, 50)
+        speed = np.append(low, [self.rated_speed, 10 * self.rated_speed])
+        torque = np.append(self.optimal_gain * low**2, [self.rated_torque] * 2)
+        return speed, torque
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class ServoDyn:
+    """Content of a ServoDyn file.
+
+    Attributes
+    ----------
+    controller : str
+        'none', 'built-in' or 'Bladed-style library'.
+    controller_input : Path or None
+        Input file of the library (DLL_InFile), None when it does not exist.
+    discon : Discon or None
+        Content of that file when it is ROSCO's and can be read, or a published controller of the
+        NREL 5 MW turbine.
+    torque_curve : VariableSpeed or None
+        OpenFAST's simple variable-speed control (VSContrl 1).
+    notes : tuple of Problem
+        Why ROSCO's input file could not be read.
+    """
+
+    path: Path
+    controls: tuple[StructuralControl, ...]
+    controller: str
+    controller_input: Path | None
+    discon: Discon | None
+    torque_curve: VariableSpeed | None
+    notes: tuple[Problem, ...] = ()
+
+
+def read_servodyn(path: str | Path) -> ServoDyn:
+    """Return structural control and controller of a ServoDyn file.
+
+    Raises
+    ------
+    FormatError
+    """
+    deck = read_input(path, SERVO)
+    modes = [deck.integer(name, 0) for name in ("PCMode", "VSContrl")]
+    controller = "none" if not any(modes) else "Bladed-style library" if 5 in modes else "built-in"
+    library = deck.text("DLL_InFile", "")
+    controller_input = find_file(deck.path.parent, library) if library else None
+    discon, notes = None, []
+    try:
+        discon = _discon(controller_input, deck) if 5 in modes else None
+    except FormatError as error:  # load cases without wind need no controller
+        notes.append(Problem(f"the controller is not used: {error}"))
+    return ServoDyn(
+        path=deck.path,
+        controls=tuple(
+            control
+            for file, part in control_files(deck)
+            if (control := read_structural_control(file, part)) is not None
+        ),
+        controller=controller,
+        controller_input=controller_input,
+        discon=discon,
+        torque_curve=_variable_speed(deck) if modes[1] == 1 else None,
+        notes=tuple(notes),
+    )
+
+
+def _discon(path: Path | None, deck: InputFile) -> Discon | None:
+    """Return ROSCO's input file or else a published controller, None for another one."""
+    if path is not None and DISCON.recognises(path, read_bytes(path)):
+        return read_discon(path)
+    return baseline_control(deck.text("DLL_FileName", ""), deck.path)
+
+
+def _variable_speed(deck: InputFile) -> VariableSpeed:
+    rpm = np.pi / 30
+    return VariableSpeed(
+        rated_speed=deck.number("VS_RtGnSp") * rpm,
+        rated_torque=deck.number("VS_RtTq"),
+        optimal_gain=deck.number("VS_Rgn2K") / rpm**2,
+        slip=deck.number("VS_SlPc") / 100,
+        efficiency=deck.number("GenEff", 100.0) / 100,
+    )
+
+
+def control_files(deck: InputFile) -> list[tuple[Path, str]]:
+    """Return the files of structural control and the parts they belong to."""
+    files = []
+    for letter, part in _PARTS.items():
+        count = deck.integer(f"Num{letter}StC", 0)
+        names = deck.values(f"{letter}StCfiles")[:count] if count else []
+        if len(names) < count:
+            line, found = deck.line(f"{letter}StCfiles"), f"{len(names)}"
+            raise FormatError(deck.path, line, f"{count} files of structural control", found)
+        files += [(_existing(deck, f"{letter}StCfiles", name), part) for name in names]
+    for letter, part in _OLD_PARTS.items():
+        if deck.flag(f"Comp{letter}TMD", False):
+            files.append((deck.file(f"{letter}TMDfile"), part))
+    return files
+
+
+def _existing(deck: InputFile, name: str, text: str) -> Path:
+    path = find_file(deck.path.parent, unquote(text))
+    if path is None:
+        raise FormatError(deck.path, deck.line(name), f"an existing file for {name}", unquote(text))
+    return path
+
+
+def read_structural_control(path: str | Path, part: str = "platform") -> StructuralControl | None:
+    """Return the mass of a structural-control file.
+
+    Parameters
+    ----------
+    part : str
+        Part of the turbine that carries it.
+
+    Returns
+    -------
+    StructuralControl or None
+        None when the file has no mass (it is switched off or prescribes a force).
+
+    Raises
+    ------
+    FormatError
+    """
+    old = read_input(path).has("TMD_DOF_MODE")
+    prefix = "TMD" if old else "StC"
+    deck = read_input(path, "" if old else STRUCTURAL_CONTROL)
+
+    def value(name: str) -> float:
+        return deck.number(f"{prefix}_{name}", 0.0)
+
+    mode = dof_mode(deck)
+    axes = [k for k, c in enumerate("XYZ") if deck.flag(f"{prefix}_{c}_DOF", False)]
+    if mode == _INDEPENDENT:
+        total, free = sum(value(f"{c}_M") for c in "XYZ"), [value(f"{c}_M") for c in "XYZ"]
+    elif mode in (_OMNI_XY, _OMNI_XYZ):
+        axes, total = [0, 1, 2], value("Omni_M") or value("XY_M") or value("X_M")
+        free = [total, total, total if mode == _OMNI_XYZ else 0.0]
+    elif mode == _LIQUID:
+        axes, total, free = [], _liquid_mass(deck), [0.0] * 3
+    else:
+        return None
+    axes = [k for k in axes if free[k] > 0]
+    return StructuralControl(
+        name=deck.path.stem,
+        path=deck.path,
+        line=deck.line(f"{prefix}_DOF_MODE"),
+        part=part,
+        position=np.array([value(f"P_{c}") for c in "XYZ"]),
+        mass=total,
+        axis=np.eye(3)[axes],
+        free_mass=np.array([free[k] for k in axes]),
+        stiffness=np.array([value(f"{'XYZ'[k]}_K") for k in axes]),
+        damping=np.array([value(f"{'XYZ'[k]}_C") for k in axes]),
+    )
+
+
+def dof_mode(deck: InputFile) -> int:
+    """Return StC_DOF_MODE as numbered in OpenFAST 5, which moved modes 3 to 5 up by two."""
+    mode = deck.integer("TMD_DOF_MODE" if deck.has("TMD_DOF_MODE") else "StC_DOF_MODE")
+    return mode if deck.has("StC_Omni_M") or mode <= _OMNI_XY else mode + 2
+
+
+def _liquid_mass(deck: InputFile) -> float:
+    """Return the mass of both liquid columns: two vertical legs and the duct between them."""
+    total = 0.0
+    for c in "XY":
+        names = (f"L_{c}", f"B_{c}", f"area_{c}", f"area_ratio_{c}", f"rho_{c}")
+        length, width, area, ratio, density = (deck.number(name) for name in names)
+        total += density * area * (length - width + width / ratio)
+    return total
+
+
+def _describe(servo: ServoDyn) -> list[tuple[str, str]]:
+    listed = ", ".join(f"{c.name} ({c.mass:.4g} kg on the {c.part})" for c in servo.controls)
+    return [("controller", servo.controller), ("structural control", listed or "none")]
+
+
+SERVODYN = Format(
+    name="ServoDyn input file",
+    recognises=gives("PCMode", "VSContrl"),
+    read=read_servodyn,
+    describe=_describe,
+)

@@ -1,1 +1,0 @@
-"""Cost of floating foundations: `study` computes it, `report` presents it."""

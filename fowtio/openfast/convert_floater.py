@@ -1,0 +1,171 @@
+"""Conversion of the HydroDyn, SeaState and mooring input files to OpenFAST 5.
+
+Each public function writes the file of one module and returns its quoted path.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.atomic import inside, write_file
+from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.hydrodyn import HydroDyn, additional_arrays
+from fowtio.formats.deck.layouts import AXIAL, JOINTS, MEMBERS, SECTIONS, coefficient_columns
+from fowtio.formats.deck.morison import coefficient_table
+from fowtio.formats.deck.seastate import DeckSea
+from fowtio.formats.mooring.common import MooringFile, rule
+from fowtio.formats.mooring.feamooring import read_feamooring
+from fowtio.formats.mooring.moordyn import read_moordyn, write_moordyn
+from fowtio.formats.openfast.edit import moved, set_matrix, set_table, set_values
+from fowtio.formats.openfast.input import read_input, unquote
+from fowtio.formats.openfast.syntax import included_lines
+from fowtio.formats.text import is_number, number, read_text
+from fowtio.openfast.forms import filled, form, row_text, with_rows, write_moved
+from model.mooring.system import LineDynamics, MooringSystem
+
+_GRID_MARGIN = 10.0  # m around the members
+_COURANT = 0.15  # time step of MoorDyn over the travel time of an axial wave in one segment
+_CONNECT = re.compile(
+    r"^([ \t]*\d+\s+)con(nect)?(?=\s)", re.IGNORECASE | re.MULTILINE
+)  # now "Free"
+_MOORDYN_COLUMNS = {  # of version 2, by their index in version 1; None is the new column EI
+    "line types": (0, 1, 2, 3, 4, None, 7, 5, 8, 6),
+    "points": (0, 1, 2, 3, 4, 5, 6, 10, 11),
+    "lines": (0, 1, 4, 5, 2, 3, 6),
+}
+
+
+def convert_hydrodyn(deck: Deck, hydro: HydroDyn, sea: DeckSea, folder: Path) -> str:
+    """Convert HydroDyn's file with all of its matrices and tables."""
+    source = hydro.input
+    values = {"PotMod": str(int(hydro.potential_flow))}
+    if not source.has("HstMod"):  # earlier versions follow the free surface if waves are stretched
+        values["HstMod"] = str(min(sea.input.integer("WaveStMod", 0), 1))
+    if source.number("RdtnDT", None) not in (None, read_input(deck.path).number("DT")):
+        values["RdtnDT"] = '"DEFAULT"'  # OpenFAST 5 accepts only the main time step
+    text = filled(form("HydroDyn.dat"), source, values)
+    for name, matrix in _added_loads(hydro).items():
+        text = set_matrix(text, name, matrix, digits=9)
+    simple, depth, member = (coefficient_table(source, model) for model in (1, 2, 3))
+    for count, table in {
+        "NAxCoef": source.table("NAxCoef", columns=AXIAL),
+        "NJoints": source.table("NJoints", columns=JOINTS),
+        "NPropSetsCyl": source.table("NPropSets", columns=SECTIONS),
+        "NCoefMembersCyl": member,
+        "NMembers": source.table("NMembers", columns=MEMBERS),
+    }.items():
+        text = with_rows(text, count, table)
+    columns = ["Dpth", *coefficient_columns("Dpth").replace("?", "").split()]
+    text = with_rows(text, "NCoefDpthCyl", depth, columns)
+    for count in ("NFillGroups", "NMGDepths"):
+        text = set_table(text, count, [" ".join(row) for row in source.table(count).rows])
+    lines = text.split("\n")
+    at = next(i for i, line in enumerate(lines) if line.startswith("SimplCd "))
+    lines[at + 2] = row_text(lines[at].split(), simple, simple.rows[0])
+    return write_moved("\n".join(lines), source.path, folder, "HydroDyn.dat")
+
+
+def _added_loads(hydro: HydroDyn) -> dict[str, np.ndarray]:
+    """Return AddF0 and the additional matrices.
+
+    Before OpenFAST 2.6, AddF0 is a row, and AddCLin contains the restoring moment of the ballast,
+    which HydroDyn now computes itself.
+    """
+    loads = additional_arrays(hydro.input, hydro.files)
+    return loads if hydro.restores_ballast else loads | {"AddCLin": hydro.stiffness}
+
+
+def convert_seastate(deck: Deck, hydro: HydroDyn, sea: DeckSea, folder: Path) -> str:
+    """Convert the wave and current input, which is part of HydroDyn's file up to OpenFAST 3."""
+    source = sea.input
+    text = filled(
+        form("SeaState.dat"), source, {} if source.has("NX") else _grid(hydro, deck.depth)
+    )
+    return write_moved(text, source.path, folder, "SeaState.dat")
+
+
+def _grid(hydro: HydroDyn, depth: float) -> dict[str, str]:
+    """Return a wave kinematics grid that contains all members."""
+    members = hydro.members
+    x, y, z = np.abs([*members.points, np.zeros(3)]).max(axis=0) + _GRID_MARGIN
+    names = ("X_HalfWidth", "Y_HalfWidth", "Z_Depth", "NX", "NY", "NZ")
+    values = (x, y, min(z, depth), 11, 2, 20)
+    return {name: f"{value:g}" for name, value in zip(names, values, strict=True)}
+
+
+def convert_feamooring(system: MooringSystem, source: Path, folder: Path) -> str:
+    """Write the lines of FEAMooring for MoorDyn, because FEAMooring fails in OpenFAST 5.0.0.
+
+    Number of elements, drag and inertia are kept. MoorDyn's segments are critically damped.
+    """
+    lines = read_feamooring(source).lines
+    inertia, drag = (np.array([line.get(n, 0.0) for line in lines]) for n in ("LineCI", "LineCD"))
+    displaced, zero = np.array([line["LDMassDen"] for line in lines]), np.zeros(len(lines))
+    dynamics = LineDynamics(
+        drag=2 * drag / (system.density * system.diameter),
+        axial_drag=zero,
+        added_mass=np.maximum(inertia / displaced - 1, 0),
+        axial_added_mass=zero,
+        damping=zero - 1,  # a negative value is a damping ratio
+    )
+    count, path = read_input(source).integer("NumElem"), inside(folder, "MoorDyn.dat")
+    write_moordyn(replace(system, dynamics=dynamics), path, segments=count)
+    speed = np.sqrt(system.axial_stiffness / system.mass_per_length)
+    step = _COURANT * np.min(system.length / count / speed)
+    write_file(path, set_values(read_text(path), {"dtM": f"{step:.2g}"}))
+    return convert_moordyn(path, folder)
+
+
+def convert_moordyn(path: Path, folder: Path) -> str:
+    """Convert a MoorDyn file; its output channels become the tensions at both ends of all lines.
+
+    Raises
+    ------
+    FormatError
+        A file of version 1 has point forces or line control, for which version 2 has no column.
+    """
+    file = read_moordyn(path)
+    lines = _reordered(file) if "fx" in file.columns["points"] else _without_outputs(file, folder)
+    tensions = [f"{end}Ten{row[0]}" for end in ("Fair", "Anch") for _, row in file.rows["lines"]]
+    lines += [rule("OUTPUTS"), *tensions, "END", rule("need this line")]
+    return write_moved(_CONNECT.sub(r"\1Free", "\n".join(lines)), path, folder, "MoorDyn.dat")
+
+
+def _without_outputs(file: MooringFile, folder: Path) -> list[str]:
+    """Return the lines of a MoorDyn 2 file, with its unquoted paths adapted to another folder."""
+    lines = included_lines(file.path)
+    stiffnesses = [(k, row[3]) for k, row in file.rows["line types"]]
+    for k, cell in (*stiffnesses, *file.options.values()):
+        if not is_number(cell):
+            adapted = unquote(moved(f'"{cell}"', file.path.parent, folder))
+            lines[k - 1] = lines[k - 1].replace(cell, adapted, 1)
+    last = max(k for rows in (*file.rows.values(), file.options.values()) for k, _ in rows)
+    return lines[:last]
+
+
+def _reordered(file: MooringFile) -> list[str]:
+    """Return the lines of a MoorDyn 1 file with the columns of version 2."""
+    _require_zero(file, "points", slice(7, 10), "FX, FY and FZ")
+    if "ctrlchan" in file.columns["lines"]:
+        _require_zero(file, "lines", slice(7, 8), "CtrlChan")
+    lines = [rule("MoorDyn v2 input"), f"Converted from {file.path.name}"]
+    for section, order in _MOORDYN_COLUMNS.items():
+        rows = [(file.columns[section], "EI"), (file.units[section], "(N-m^2)")]
+        lines.append(rule(section.upper()))
+        for row, new in rows + [(row, "0") for _, row in file.rows[section]]:
+            cells = dict(enumerate(row))
+            lines.append("  ".join(new if k is None else cells.get(k, "-") for k in order))
+    original = included_lines(file.path)
+    return [*lines, rule("OPTIONS"), *(original[k - 1] for k, _ in file.options.values())]
+
+
+def _require_zero(file: MooringFile, section: str, columns: slice, names: str) -> None:
+    for line, row in file.rows[section]:
+        if any(number(cell) for cell in row[columns]):
+            hint = "MoorDyn 2 has no such column; run the deck in its own version with --as-is"
+            raise FormatError(file.path, line, f"zero for {names}", " ".join(row), hint)

@@ -1,0 +1,435 @@
+"""Input files of one run: those of the deck with the load case's sea and wind.
+
+Values are changed by name in the deck's own files, which keep their layout and so their version of
+OpenFAST. Files without a change stay where they are.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+
+import numpy as np
+import scipy
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import OperatingPoint
+from fowtio.atomic import inside, remove_file, safe_name, write_file
+from fowtio.errors import ModelError
+from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.layouts import (
+    ELASTODYN_MAIN,
+    HYDRODYN_FILE,
+    INFLOW,
+    PRIMARY,
+    SEASTATE_FILE,
+    with_distinct_names,
+)
+from fowtio.formats.deck.seastate import DeckSea
+from fowtio.formats.deck.turbine.servodyn import ServoDyn
+from fowtio.formats.openfast.edit import moved, set_channels, set_values
+from fowtio.formats.openfast.input import InputFile, read_input, unquote
+from fowtio.formats.openfast.native import NativeLibrary
+from fowtio.formats.text import find_file
+from fowtio.openfast.controller import ControllerChoice
+from fowtio.openfast.forms import FORMS
+from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
+from fowtio.openfast.turbsim import turbsim_input
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.settings import Settings
+from model.environment.sea import SeaState
+from model.environment.wind_grid import CLEARANCE
+
+MAIN, WIND, WIND_FIELD, WIND_LOG = "main.fst", "wind.inp", "wind.bts", "turbsim.log"
+STEP = 0.25  # s, default output step
+_MINIMUM_PERIOD = 200.0  # s; shorter realisations do not resolve the wave spectrum
+_FASTEST_WAVE = 3.0  # rad/s; shorter waves have less than 0.5 % of a sea's variance at Tp 8 s
+MOTIONS = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
+_FREE = dict(
+    zip(PLATFORM_DOFS, (f"Ptfm{n}DOF" for n in ("Sg", "Sw", "Hv", "R", "P", "Y")), strict=True)
+)
+_FREE |= {
+    "tower_fa1": "TwFADOF1",
+    "tower_fa2": "TwFADOF2",
+    "tower_ss1": "TwSSDOF1",
+    "tower_ss2": "TwSSDOF2",
+}
+STRUCTURAL_CHANNELS = (
+    *MOTIONS,
+    *("TTDspFA", "TTDspSS", "NcIMUTAxs", "NcIMUTAys", "NcIMUTAzs"),
+    *("TwrBsFxt", "TwrBsFyt", "TwrBsFzt", "TwrBsMxt", "TwrBsMyt", "TwrBsMzt"),
+    *("YawBrMxp", "YawBrMyp", "YawBrMzp", "RootMxb1", "RootMyb1", "RotSpeed", "BldPitch1"),
+)
+_RELEASED = {  # values of ServoDyn that let the turbine of a parked deck operate
+    "TPCOn": "0",
+    "GenTiStr": "True",
+    "TimGenOn": "0",
+    "HSSBrMode": "0",
+    **dict.fromkeys(("TimGenOf", "TPitManS(1)", "TPitManS(2)", "TPitManS(3)"), "1E+6"),
+}
+_CHANNELS = {
+    "EDFile": STRUCTURAL_CHANNELS,
+    "AeroFile": ("RtAeroFxh", "RtAeroMxh"),
+    "ServoFile": ("GenTq", "GenPwr"),
+    "InflowFile": ("Wind1VelX", "Wind1VelY"),
+}
+_NO_WAKE = {"Wake_Mod": "0", "WakeMod": "0", "UA_Mod": "0", "AFAeroMod": "1"}
+"""For a parked rotor, whose angles of attack are outside the range of these models."""
+_LIBRARY_SWITCHES = ("YCMode", "HSSBrMode", "AfCmode", "CCmode")
+_MAX_GRID_SAMPLES = 4e7  # points times steps; eight single-precision fields take 1.3 GB
+_MIN_GRID_COUNT = 7  # NX and NY: a spacing of 10 m on a semisubmersible
+_WAVE_DIRECTIONS = 31  # at least, in a short-crested sea
+_SPECTRA = {"still": "0", "jonswap": "2", "pierson_moskowitz": "2", "white_noise": "3"}
+_LAYOUTS = {
+    "EDFile": ELASTODYN_MAIN,
+    "InflowFile": INFLOW,
+    "HydroFile": HYDRODYN_FILE,
+    "SeaStFile": SEASTATE_FILE,
+}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Run:
+    """One run of OpenFAST.
+
+    Attributes
+    ----------
+    seed : int
+        Of waves and turbulence.
+    duration : float
+        With the transient [s].
+    transient, step : float
+        Discarded initial part and output step [s].
+    clearance : float
+        Width of the wind field on each side of the rotor [m].
+    grid_points : int
+        Along each side of the wind field; see `WindGrid`.
+    shear : float
+        Power-law exponent of the wind profile.
+    intensity : float
+        Of the turbulence at the hub [-]; 0 in steady wind.
+    deck : Path or None
+        Main file from which the input is made: the study's, or its conversion to OpenFAST 5.
+    keeps_waves, keeps_turbine : bool
+        Whether the waves, or the wind and the operation of the turbine, stay as the deck has them.
+    switches : tuple of (str, bool)
+        The degrees of freedom of ElastoDyn above the tower that differ from those of the deck.
+    libraries : tuple of NativeLibrary
+        Native code that OpenFAST loads.
+    """
+
+    case: LoadCase
+    seed: int
+    duration: float
+    transient: float = 0.0
+    step: float = STEP
+    clearance: float = CLEARANCE
+    grid_points: int = Settings.wind_grid
+    shear: float = 0.0
+    intensity: float = 0.0
+    deck: Path | None = None
+    keeps_waves: bool = False
+    keeps_turbine: bool = False
+    switches: tuple[tuple[str, bool], ...] = ()
+    libraries: tuple[NativeLibrary, ...] = ()
+
+    @property
+    def period(self) -> float:
+        """Repeat period of waves and wind [s].
+
+        A record of exactly one period contains the full variance of every Fourier component.
+        """
+        return max(self.duration - self.transient, _MINIMUM_PERIOD)
+
+    @property
+    def name(self) -> str:
+        """Name of its files."""
+        return f"{safe_name(self.case.name.replace(' ', '_'))}_s{self.seed}"
+
+
+def write_input(
+    run: Run,
+    deck: Deck,
+    point: OperatingPoint,
+    pitch: float,
+    folder: Path,
+    controller: ControllerChoice | None,
+) -> None:
+    """Write the input files of a run.
+
+    Parameters
+    ----------
+    point : OperatingPoint
+        The model there, for the start.
+    pitch : float
+        Blade pitch without a controller [rad].
+    folder : Path
+        Receives the main file `MAIN` and the changed files beside it.
+    controller : ControllerChoice or None
+        None if the run loads no library.
+
+    Raises
+    ------
+    ModelError
+        OpenFAST cannot run the load case.
+    """
+    primary = read_input(deck.path, PRIMARY)
+    if run.keeps_turbine:
+        modules: dict[str, dict[str, str]] = {"EDFile": {}, "AeroFile": {}, "InflowFile": {}}
+    else:
+        modules = _turbine(run, deck, point, pitch)
+    modules["EDFile"] |= {name: str(free) for name, free in run.switches}
+    if deck.servodyn is not None:
+        library = (
+            controller.servodyn_values(folder)
+            if controller
+            else _no_library(deck.servodyn, active_controls(deck), folder)
+        )
+        modules["ServoFile"] = modules.get("ServoFile", {}) | library
+    if switches := {missing.name: missing.value for missing in missing_hydrodynamics(deck)}:
+        modules["HydroFile"] = switches
+    channels = dict(_CHANNELS)
+    if deck.sea is not None and deck.hydrodyn is not None:
+        name = "HydroFile" if deck.sea.input.path == deck.hydrodyn.path else "SeaStFile"
+        modules[name] = modules.get(name, {}) | _waves(run, deck.sea)
+        channels[name] = ("Wave1Elev",)
+    values = _length(run, primary.positive("DT")) | {"ServoFile": '"unused"'}
+    for module, on in (("Inflow", "1"), ("Aero", primary.text("CompAero")), ("Servo", "1")):
+        values[f"Comp{module}"] = on.replace("0", "2") if f"{module}File" in modules else "0"
+    for name, own in modules.items():
+        source = _source(primary, name)
+        text = _changed(source, own, folder, _LAYOUTS.get(name, ""))
+        text = set_channels(text, channels[name]) if name in channels else text
+        values[name] = _write(folder, f"{name.removesuffix('File')}.dat", text)
+    if run.intensity:
+        _write_wind(run, deck, folder)
+    _write(folder, MAIN, _changed(primary, values, folder, PRIMARY))
+
+
+def _turbine(
+    run: Run, deck: Deck, point: OperatingPoint, pitch: float
+) -> dict[str, dict[str, str]]:
+    """Return the values of the load case for the turbine, by the file input of each module."""
+    modules = {"EDFile": _structure(run, point, pitch)}
+    if run.case.wind_speed > 0:
+        modules |= {"AeroFile": _NO_WAKE if run.case.parked else {}, "InflowFile": _wind(run, deck)}
+    if deck.servodyn is not None:
+        control = _no_control(pitch) if point.controlled is None else {}
+        if point.controlled is not None and deck.condition.state in ("parked", "idling"):
+            control = _RELEASED | ({"PCMode": "5"} if deck.has_controller else {})
+        modules["ServoFile"] = control | {"YawNeut": _yaw(run.case)}
+    return modules
+
+
+def _changed(source: InputFile, values: Mapping[str, str], folder: Path, layout: str = "") -> str:
+    """Return the text of a file for the run folder, with those values that its version has."""
+    text = moved("\n".join(source.lines), source.path.parent, folder)
+    return set_values(text, {k: v for k, v in values.items() if source.has(k)}, layout)
+
+
+def _write(folder: Path, name: str, text: str) -> str:
+    """Write a file into the run folder and return its quoted name."""
+    write_file(inside(folder, name), text + "\n")
+    return f'"{name}"'
+
+
+def _write_wind(run: Run, deck: Deck, folder: Path) -> None:
+    """Write the input of TurbSim; a field of another input is made again."""
+    text = turbsim_input(
+        run.case,
+        deck.elastodyn.structure,
+        intensity=run.intensity,
+        shear=run.shear,
+        seed=run.seed,
+        period=run.period,
+        step=run.step,
+        clearance=run.clearance,
+        grid_points=run.grid_points,
+    )
+    path = inside(folder, WIND)
+    if not path.exists() or path.read_text(encoding="utf-8") != text:
+        remove_file(folder, WIND_LOG)
+    write_file(path, text)
+
+
+def _source(primary: InputFile, name: str) -> InputFile:
+    """Return the deck's file of a module; a deck without InflowWind gets the bundled file."""
+    if name != "InflowFile":
+        return read_input(primary.file(name), _LAYOUTS.get(name, ""))
+    path = primary.optional_file(name) or FORMS / "InflowWind.dat"
+    return with_distinct_names(read_input(path, INFLOW))
+
+
+def _length(run: Run, step: float) -> dict[str, str]:
+    """Values of the main file for the length of a run and a small binary record.
+
+    OpenFAST writes at whole time steps.
+    """
+    return {
+        "TMax": f"{run.duration:g}",
+        "DT_Out": f"{max(round(run.step / step), 1) * step:g}",
+        "TStart": "0",
+        "OutFileFmt": "2",
+        "Linearize": "False",
+        "WrVTK": "0",
+        "SumPrint": "False",
+        "ChkptTime": "1E+6",
+    }
+
+
+def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
+    """Values of ElastoDyn: free motions, and a start near the mean position."""
+    mean = dict(zip(point.outputs.names, point.outputs.mean, strict=True))
+    controlled, parked = point.controlled is not None, run.case.parked
+    pitch = float(mean["BldPitch1"]) if controlled else pitch
+    values = {
+        _FREE[d]: "True" for d in point.system.dofs if d in _FREE.keys() - point.system.constrained
+    }
+    values |= {
+        "GenDOF": str(controlled or (parked is not None and parked.idling)),
+        # OpenFAST refuses a negative start, but lets an idling rotor turn backwards from rest.
+        "RotSpeed": f"{max(0.0, point.turbine.rotor_speed) * 30 / np.pi:.2f}",
+    }
+    if parked is not None:
+        values["AzimB1Up"] = "0"
+        values["Azimuth"] = f"{_degrees(parked.azimuth or 0.0) % 360:.2f}"
+    values |= {f"BlPitch({k})": f"{_degrees(pitch):.2f}" for k in (1, 2, 3)}
+    values |= {"NacYaw": _yaw(run.case), "TTDspFA": "0", "TTDspSS": "0"}
+    for name in MOTIONS:
+        value = mean.get(name, 0.0)
+        values[name] = f"{value if name in MOTIONS[:3] else np.degrees(value):.2f}"
+    return values
+
+
+def _yaw(case: LoadCase) -> str:
+    """Return the nacelle yaw angle."""
+    return f"{_degrees(case.wind_heading - (case.parked or case).yaw_error):.2f}"
+
+
+def _degrees(angle: float) -> float:
+    """Return an angle to two decimals in the range that OpenFAST accepts, (-180, 180] deg."""
+    return 180 - (180 - round(float(np.degrees(angle)), 2)) % 360
+
+
+def _no_control(pitch: float) -> dict[str, str]:
+    """Values of ServoDyn that hold the blade pitch [rad] and switch the generator off."""
+    # Without pitch control, ServoDyn of OpenFAST 5 moves the blades to PitNeut.
+    held = {f"PitNeut({k})": f"{np.degrees(pitch):.2f}" for k in (1, 2, 3)}
+    generator_off = {"GenModel": "3", "GenTiStr": "True", "TimGenOn": "1E+6"}
+    return {"PCMode": "0", "VSContrl": "0"} | held | generator_off
+
+
+def _no_library(servodyn: ServoDyn, active: list[Path], folder: Path) -> dict[str, str]:
+    """Values of ServoDyn that switch off whatever the library commands."""
+    source = read_input(servodyn.path)
+    values = {name: "0" for name in _LIBRARY_SWITCHES if source.integer(name, 0) == LIBRARY_MODE}
+    values |= {n: '"unused"' for n in ("DLL_FileName", "DLL_InFile") if source.optional_file(n)}
+    for part in "BNTS" if active else "":
+        name, copies = f"{part}StCfiles", []
+        for k, cell in enumerate(source.values(name)[: source.integer(f"Num{part}StC")], 1):
+            file = find_file(source.path.parent, unquote(cell))
+            assert file is not None  # it was read with the deck
+            text = _changed(read_input(file), {"StC_CMODE": "0"} if file in active else {}, folder)
+            copies.append(_write(folder, f"{part}StC{k}.dat", text))
+        values |= {name: " ".join(copies)} if copies else {}
+    return values
+
+
+def _wind(run: Run, deck: Deck) -> dict[str, str]:
+    """Values of InflowWind: steady wind, or the field of TurbSim."""
+    case, hub = run.case, f"{deck.elastodyn.structure.hub_height:.2f}"
+    x, y, _ = deck.elastodyn.structure.reference_point
+    return {
+        "WindType": "3" if run.intensity else "1",
+        "PropagationDir": f"{_degrees(-case.wind_heading):g}",
+        "NWindVel": "1",
+        "WindVxiList": f"{x:g}",
+        "WindVyiList": f"{y:g}",
+        "WindVziList": hub,
+        "HWindSpeed": f"{case.wind_speed:g}",
+        "RefHt": hub,
+        "PLexp": f"{run.shear:g}",
+    } | ({"FileName_BTS": f'"{WIND_FIELD}"'} if run.intensity else {})
+
+
+def _waves(run: Run, given: DeckSea) -> dict[str, str]:
+    """Values of the waves section."""
+    sea, values = run.case.sea, {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
+    if not (run.keeps_waves and given.wave_model[0] in "1567"):  # regular, or from a file
+        values |= {"WaveTMax": f"{run.period:g}", "WaveSeed(1)": str(run.seed)}
+    if sea.kind != "still" and (sea.heading or sea.spreading is not None):
+        values |= _square_grid(given.input, run.period)
+    if not run.keeps_waves:
+        values |= _sea_state(run, given)
+    if sea.kind != "still" and sea.spreading is not None:
+        step = float(values.get("WaveDT", given.input.number("WaveDT")))
+        count = given.input.integer("WaveNDir") if run.keeps_waves else _WAVE_DIRECTIONS
+        values |= _directions(count, run.period, step)
+    return values
+
+
+def _directions(minimum: int, period: float, step: float) -> dict[str, str]:
+    """Return WaveNDir, and a WaveTMax that SeaState rounds up to the period or slightly more.
+
+    SeaState needs an odd number of directions that divides the number of frequencies. It rounds
+    the latter up to a product of small primes.
+    """
+    needed, candidates = round(period / step / 2), range(minimum | 1, 2 * minimum + 1, 2)
+    frequencies = scipy.fft.next_fast_len(needed)
+    while not (counts := [n for n in candidates if frequencies % n == 0]):
+        frequencies = scipy.fft.next_fast_len(frequencies + 1)
+    return {"WaveNDir": str(counts[0]), "WaveTMax": f"{(2 * frequencies - 0.5) * step:.10g}"}
+
+
+def _sea_state(run: Run, given: DeckSea) -> dict[str, str]:
+    """Values of the waves and the current of a load case."""
+    sea = run.case.sea
+    if run.case.more_seas or sea.kind not in _SPECTRA:
+        what = "several seas at a time" if run.case.more_seas else f"a {sea.kind} spectrum"
+        raise ModelError(f"load case {run.case.name!r}: OpenFAST has no waves of {what}")
+    values = {"WaveMod": _SPECTRA[sea.kind]}
+    values |= {"WaveDir": f"{_degrees(sea.heading):g}", "WaveDirMod": "0", "ConstWaveMod": "0"}
+    if sea.kind != "still":
+        values |= _spectrum(sea, given)
+    if sea.spreading is not None:
+        values |= {"WaveDirMod": "1", "WaveDirSpread": f"{sea.spreading:g}"}
+        values["WaveDirRange"] = f"{np.degrees(sea.spreading_range):g}"
+    if run.case.current is not None:
+        current = run.case.current
+        values |= {"CurrMod": "1", "CurrSSV0": f"{current.sub_surface:g}"}
+        values |= {"CurrNSV0": "0", "CurrDIV": "0"}  # it replaces the current of the deck
+        values["CurrSSDir"] = f"{_degrees(current.sub_surface_heading):g}"
+    return values
+
+
+def _spectrum(sea: SeaState, given: DeckSea) -> dict[str, str]:
+    """Values of the wave spectrum; a deck with a JONSWAP spectrum keeps its cut-off frequencies."""
+    values = {"WaveHs": f"{sea.significant_height:g}"}
+    if sea.band is not None or given.wave_model != _SPECTRA["jonswap"]:
+        low, high = (0.0, _FASTEST_WAVE) if sea.band is None else 2 * np.pi * np.array(sea.band)
+        values |= {"WvLowCOff": f"{low:.6g}", "WvHiCOff": f"{high:.6g}"}
+        if given.input.number("WaveDT") * high > np.pi:  # the step would cut the spectrum off
+            values["WaveDT"] = f"{min(STEP, np.pi / high):g}"
+    if sea.peak_period is not None:
+        gamma = 1.0 if sea.kind == "pierson_moskowitz" else sea.gamma
+        values["WaveTp"] = f"{sea.peak_period:g}"
+        values["WavePkShp"] = '"DEFAULT"' if gamma is None else f"{gamma:g}"
+    return values
+
+
+def _square_grid(source: InputFile, period: float) -> dict[str, str]:
+    """Refine a kinematics grid in y for waves that do not run along x.
+
+    If the grid exceeds the memory limit, first its time step and then its spacing are increased.
+    """
+    if not source.has("NY") or source.integer("NY") >= source.integer("NX"):
+        return {}
+    count, step = source.integer("NX"), source.positive("WaveDT")
+    points_per_step = _MAX_GRID_SAMPLES / (source.integer("NZ") * period)
+    if (2 * count - 1) ** 2 > points_per_step * step:
+        step = max(step, STEP)
+        affordable = int(np.sqrt(points_per_step * step) + 1) // 2
+        count = min(count, max(affordable, source.integer("NY"), _MIN_GRID_COUNT))
+    width = max(source.number("X_HalfWidth"), source.number("Y_HalfWidth"))
+    return {"Y_HalfWidth": f"{width:g}", "NX": str(count), "NY": str(count), "WaveDT": str(step)}

@@ -1,0 +1,226 @@
+"""Changes that make the input of a time-domain run fit for linearisation."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.atomic import copy_path, inside, write_file
+from fowtio.errors import ModelError
+from fowtio.formats.deck.deck import Deck
+from fowtio.formats.mooring.map import write_map
+from fowtio.formats.openfast.edit import (
+    map_rows,
+    moved,
+    set_channels,
+    set_matrix,
+    set_table,
+    set_values,
+)
+from fowtio.formats.openfast.input import InputFile, input_of_lines, read_input
+from fowtio.formats.text import number, read_text
+from fowtio.openfast.forms import FORMS, form
+from fowtio.openfast.input_files import MAIN, STRUCTURAL_CHANNELS
+from model.dynamics.force import ConstantMatrices
+from model.dynamics.rigid_body import RigidBody, joined
+from model.hydro.strip.members import ballast_body
+from model.mooring.system import mooring_state
+
+ED, AERO, INFLOW, SERVO, HYDRO, SEA = (
+    f"{module}.dat" for module in ("ED", "Aero", "Inflow", "Servo", "Hydro", "SeaSt")
+)
+PLATFORM_SWITCHES = tuple(f"Ptfm{name}DOF" for name in ("Sg", "Sw", "Hv", "R", "P", "Y"))
+Values = Mapping[str, object]
+NEGLIGIBLE = 1e-6  # for inputs that OpenFAST requires to be positive
+NEVER = 1e6  # s
+_ZERO_COEFFICIENTS = FORMS.parent / "linearisation" / "turbine"
+_MAP_STEP = np.radians(0.2)  # of its finite differences, relative to the water depth
+_DRAG_COLUMN = re.compile(r"(Simpl|Dpth|Member)?(Ax)?Cd[AB]?(MG)?[12]?", re.IGNORECASE)
+_ELEMENTS_PER_HUB_HEIGHT = 30  # of strip-theory members; the cost grows as the cube of the nodes
+_REQUIRED: dict[str, Values] = {
+    MAIN: {"OutFmt": '"ES17.9E3"', "LinOutputs": 1, "LinOutJac": False, "LinOutMod": False},
+    ED: {"NTwGages": 0, "NBlGages": 0},  # their nodes may not exist with --set BldNodes
+    AERO: {"UA_Mod": 0, "DBEMT_Mod": 0, "NacelleDrag": False, "CompAA": False},
+    INFLOW: {"VFlowAng": 0, "SensorType": 0},
+    SEA: {"WvDiffQTF": False, "WvSumQTF": False, "CurrMod": 0, "WaveStMod": 0},
+    HYDRO: dict.fromkeys(("MnDrift", "NewmanApp", "DiffQTF", "SumQTF", "ExctnDisp", "PtfmYMod"), 0),
+    SERVO: {
+        **dict.fromkeys(("PCMode", "YCMode", "HSSBrMode", "VS_Rgn2K"), 0),
+        **{"VSContrl": 1, "VS_RtGnSp": NEGLIGIBLE, "VS_SlPc": 10},  # a constant torque
+        **{"GenModel": 1, "GenTiStr": True, "GenTiStp": True},
+        **dict.fromkeys(("TimGenOf", "TYawManS", *(f"TPitManS({k})" for k in (1, 2, 3))), NEVER),
+    },
+}
+
+
+@dataclass(frozen=True)
+class RunInput:
+    """The input files of one run, which are changed in memory until they are saved.
+
+    Attributes
+    ----------
+    texts : dict
+        By file name, for the modules in use.
+    overrides : mapping
+        The user's values, which take precedence over all others.
+    """
+
+    folder: Path
+    texts: dict[str, str]
+    overrides: Mapping[str, str]
+
+    def __getitem__(self, file: str) -> InputFile:
+        return input_of_lines(self.folder / file, self._text(file).split("\n"))
+
+    def _text(self, file: str) -> str:
+        return _with_values(self.texts[file], self.overrides, file)
+
+    def set(self, file: str, values: Values) -> None:
+        """Change the values that a file has, if its module is in use."""
+        if file in self.texts:
+            self.texts[file] = _with_values(self.texts[file], values, file)
+
+    def save(self) -> Path:
+        """Write all files and return the main one."""
+        for file in self.texts:
+            write_file(inside(self.folder, file), self._text(file))
+        return self.folder / MAIN
+
+
+def _with_values(text: str, values: Values, file: str) -> str:
+    source = input_of_lines(Path(file), text.split("\n"))
+    cells = {k: f"{v:.10g}" if isinstance(v, float) else str(v) for k, v in values.items()}
+    return set_values(text, {name: cell for name, cell in cells.items() if source.has(name)})
+
+
+def linearisable(folder: Path, deck: Deck, overrides: Mapping[str, str]) -> RunInput:
+    """Return the input that `write_input` wrote, without the models that cannot be linearised."""
+    main = read_input(folder / MAIN)
+    texts = {MAIN: read_text(main.path), ED: read_text(folder / ED)}
+    for file in (AERO, INFLOW, SERVO, HYDRO, SEA):
+        module = Path(file).stem
+        if main.integer(f"Comp{module}"):
+            path = main.file(f"{module}File")
+            texts[file] = "\n".join([*read_input(path).lines, ""])
+            if path.resolve() != (folder / file).resolve():
+                texts[file] = moved(texts[file], path.parent, folder)
+                texts[MAIN] = set_values(texts[MAIN], {f"{module}File": f'"{file}"'})
+    run = RunInput(folder, texts, overrides)
+    for file, values in _REQUIRED.items():
+        run.set(file, values)
+    if AERO in texts:
+        run.set(AERO, {"Wake_Mod": min(run[AERO].integer("Wake_Mod"), 1)})
+    blades = range(1, deck.elastodyn.structure.rotor.blades + 1)
+    kinds = ("BldPitch", "OoPDefl", "IPDefl", "RootMxb", "RootMyb")
+    channels = [*STRUCTURAL_CHANNELS, "RotThrust", "RotTorq"]
+    channels += [f"{kind}{b}" for kind in kinds for b in blades]
+    texts[ED] = set_channels(texts[ED], list(dict.fromkeys(channels)))
+    return run
+
+
+def set_moorings(run: RunInput, deck: Deck) -> None:
+    """Use MAP++, which adds no states, unless the user chooses another module.
+
+    Raises
+    ------
+    ModelError
+        The finite differences of MAP++ would slacken the lines, as on a tension-leg platform.
+    """
+    run.set(MAIN, {"CompMooring": int(deck.mooring is not None)})
+    if deck.mooring is None or run[MAIN].integer("CompMooring") != 1:
+        return
+    state, step = mooring_state(deck.mooring, np.zeros(6)), _MAP_STEP * deck.depth
+    if state.stiffness[2, 2] * step > abs(state.force[2]):
+        raise ModelError(
+            f"{deck.mooring_path}: MAP++ linearises by moving the fairleads {step:.2f} m, which "
+            "would slacken these lines. Use --system turbine, or --set CompMooring=3 if the deck "
+            "has a MoorDyn file."
+        )
+    if read_input(deck.path).integer("CompMooring") != 1:
+        path = write_map(deck.mooring, inside(run.folder, "MAP.dat"))
+        run.set(MAIN, {"MooringFile": f'"{path.name}"'})
+
+
+def set_hydrodynamics(run: RunInput, deck: Deck) -> None:
+    """Remove convolution and quadratic drag, coarsen the members, and move ballast to ElastoDyn."""
+    if deck.hydrodyn is None:
+        return
+    source = run[HYDRO]
+    run.set(HYDRO, {name: 0 for name in ("RdtnMod", "ExctnMod") if source.integer(name) == 1})
+    size = deck.elastodyn.structure.hub_height / _ELEMENTS_PER_HUB_HEIGHT
+    overrides = {name.lower(): value for name, value in run.overrides.items()}
+
+    def changed(row: dict[str, str]) -> dict[str, str]:
+        new = {name: "0" for name in row if _DRAG_COLUMN.fullmatch(name)}
+        if "MDivSize" in row:
+            length = max(number(row["MDivSize"]), size)
+            new["MDivSize"] = overrides.get("mdivsize", f"{length:.3g}")
+        if row.get("MHstLMod") == "1":  # its heave stiffness is 10 to 20 % too large when heeled
+            new["MHstLMod"] = "2"
+        return new
+
+    text = map_rows(run.texts[HYDRO], changed)
+    if np.any(deck.hydrodyn.quadratic_damping):
+        bodies = source.integer("NBody")
+        rows = 6 * bodies if source.integer("NBodyMod") == 1 else 6
+        text = set_matrix(text, "AddBQuad", np.zeros((rows, 6 * bodies)))
+    if ballast := ballast_body(deck.hydrodyn.fillings, deck.density):
+        text = set_table(text, "NFillGroups", [])  # HydroDyn linearises filled members wrongly
+        run.set(ED, _platform_values(joined([deck.elastodyn.own_structure.platform, ballast])))
+    members = source.table("NMembers")
+    flags = members.column("PropPot") if members.rows else []
+    only_drag = flags and all("t" in f.lower() for f in flags) and not source.integer("NMGDepths")
+    run.texts[HYDRO] = _without_members(text) if only_drag else text
+
+
+def _without_members(hydrodyn: str) -> str:
+    for count in ("NJoints", "NCoefMembersCyl", "NCoefMembersRec", "NMembers", "NMOutputs"):
+        hydrodyn = set_table(hydrodyn, count, [])
+    return set_values(hydrodyn, {"NJOutputs": "0"})
+
+
+def _platform_values(body: RigidBody) -> Values:
+    entries = {"R": (0, 0), "P": (1, 1), "Y": (2, 2), "XY": (0, 1), "YZ": (1, 2), "XZ": (0, 2)}
+    return {
+        "PtfmMass": float(body.mass),
+        **{f"PtfmCM{axis}t": round(x, 6) for axis, x in zip("xyz", body.centre, strict=True)},
+        **{f"Ptfm{name}Iner": round(body.inertia[at], 6) for name, at in entries.items()},
+    }
+
+
+def set_clamped(run: RunInput) -> None:
+    """Fix the tower base."""
+    _remove_floater(run)
+    run.set(ED, dict.fromkeys(PLATFORM_SWITCHES, False))
+
+
+def set_springs(run: RunInput, support: ConstantMatrices) -> None:
+    """Replace the floater by a body at the origin on springs and dampers.
+
+    HydroDyn applies them only to a potential-flow body, so it gets one with zero coefficients.
+    """
+    _remove_floater(run)
+    body = RigidBody(mass=support.mass[0, 0], centre=np.zeros(3), inertia=support.mass[3:, 3:])
+    run.set(ED, _platform_values(body))
+    run.set(ED, dict.fromkeys(PLATFORM_SWITCHES, True))
+    text = _without_members(form("HydroDyn.dat"))
+    text = set_matrix(text, "AddCLin", support.stiffness)
+    run.texts[HYDRO] = set_matrix(text, "AddBLin", support.damping)
+    run.texts[SEA] = form("SeaState.dat")
+    run.set(HYDRO, {"PotFile": '"zero"', "PtfmVol0": 0, "RdtnMod": 0, "ExctnMod": 0})
+    run.set(SEA, {"WaveMod": 0, "WaveTMax": 10, "Z_Depth": '"DEFAULT"'})
+    files = {"HydroFile": f'"{HYDRO}"', "SeaStFile": f'"{SEA}"'}
+    run.set(MAIN, {"CompHydro": 1, "CompSeaSt": 1, **files})
+    for file in _ZERO_COEFFICIENTS.glob("zero.*"):
+        copy_path(file, inside(run.folder, file.name))
+
+
+def _remove_floater(run: RunInput) -> None:
+    run.set(MAIN, dict.fromkeys(("CompHydro", "CompSeaSt", "CompMooring", "CompSub"), 0))
+    run.set(SERVO, {"NumSStC": 0})
+    for file in (HYDRO, SEA):
+        run.texts.pop(file, None)

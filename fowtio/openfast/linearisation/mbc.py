@@ -1,0 +1,308 @@
+"""Multi-blade coordinate transformation (MBC) and modal analysis of linearisation files."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import INFO, WARNING, Alert, counted
+from fowtio.errors import FowtioError, ModelError
+from fowtio.formats.openfast.fast7 import read_records
+from fowtio.formats.text import find_paths
+from fowtio.progress import entry_point, log
+from fowtio.report.quantities import dof_label
+from fowtio.results.report.campbell import Campbell, condition_label, tracked
+from fowtio.study.turbine.lin_deck import deck_second_order
+from fowtio.study.turbine.lin_files import SPEED_TOLERANCE, WIND_TOLERANCE, has_euler_angles
+from model.describe import brief_repr
+from model.turbine.linearisation import mbc as transformation
+from model.turbine.linearisation.load_inputs import LoadInputs
+from model.turbine.linearisation.modes import STANDSTILL, NamedModes, state_space_modes
+from model.turbine.linearisation.state_space import Linearisation
+from model.turbine.linearisation.turbine import SecondOrder, in_model_axes, second_order
+
+_MODULE_FILE = re.compile(r"(\.\d+)\.[A-Za-z]\w*\.lin$")  # of LinOutMod, such as main.1.ED.lin
+_MAX_HARMONIC = 0.06  # remains of 3P if one of two azimuths is a time step (2°) late
+_MAX_VARIATION = 0.1  # of an eigenvalue; the error of the average is of the order of its square
+_NEGATIVE_DAMPING = -1e-3  # finite differences give an undamped mode up to 1e-4
+_MAX_AZIMUTH_STIFFNESS = 0.003  # 1/s², the square of a surge frequency
+_DIVERGENCE = 0.01  # 1/s; a slower divergence may be an error of the finite differences
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class AveragedPoint:
+    """The azimuth-averaged model of one operating point.
+
+    Attributes
+    ----------
+    wind_speed : float
+        [m/s]; NaN if the files do not state it.
+    azimuths : (n,) array
+        [rad]
+    state_space : Linearisation
+        A, B, C and D with `state_names`, `input_names` and `output_names`.
+    second_order : SecondOrder
+        `mass`, `damping` and `stiffness` with their `dofs`; `mass_source` tells what they are.
+    variation : (k,) array
+        Largest relative change with azimuth of the eigenvalue of each mode.
+    periodicity : pair of float
+        Relative variation of A before and after the transformation; NaN for one azimuth.
+    """
+
+    files: tuple[Path, ...]
+    wind_speed: float
+    blades: int
+    azimuths: np.ndarray
+    state_space: Linearisation
+    second_order: SecondOrder
+    mass_source: str
+    eigenvalues: np.ndarray
+    modes: NamedModes
+    variation: np.ndarray
+    periodicity: tuple[float, float]
+
+    __repr__ = brief_repr
+
+    @property
+    def label(self) -> str:
+        """Wind speed and rotor speed."""
+        return condition_label(self.wind_speed, self.state_space.rotor_speed)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class MbcResult:
+    """The operating points in ascending order of wind and rotor speed, and their tracked modes."""
+
+    points: tuple[AveragedPoint, ...]
+    campbell: Campbell
+    alerts: tuple[Alert, ...]
+
+
+@entry_point
+def mbc(files: str | Path | Sequence[str | Path]) -> MbcResult:
+    """Transform linearisations to multi-blade coordinates, average them and find their modes.
+
+    Parameters
+    ----------
+    files : path or sequence of paths
+        .lin files of OpenFAST or FAST v7, patterns with `*`, or folders, which are searched with
+        their subfolders. They are grouped into operating points by run, wind and rotor speed.
+
+    Returns
+    -------
+    MbcResult
+        With `campbell`, `alerts` and `points`. Each point has `state_space` (A, B, C, D),
+        `second_order` (mass, damping, stiffness), `modes`, `eigenvalues` and `periodicity`.
+
+    Raises
+    ------
+    ModelError
+        With all files that are missing, unreadable or without states.
+
+    Examples
+    --------
+    >>> result = fowtio.mbc("my_study/linearisation/turbine/U08/m.*.lin")
+    >>> result.points[0].state_space.A, result.campbell.names
+    """
+    groups = _operating_points(_read([files] if isinstance(files, str | Path) else files))
+    points = tuple(_averaged(records) for records in groups)
+    alerts = [a for p, g in zip(points, groups, strict=True) for a in _alerts(p, g[0])]
+    speeds = [(p.wind_speed, p.state_space.rotor_speed) for p in points]
+    return MbcResult(
+        points=points,
+        campbell=tracked("Linearisation", points[0].blades, speeds, [p.modes for p in points]),
+        alerts=tuple(dict.fromkeys([*alerts, *_mixed_models(points)])),
+    )
+
+
+def _files(name: str | Path) -> Iterator[Path]:
+    for path in [Path(name)] if Path(name).exists() else find_paths(".", str(name)):
+        for file in sorted(path.rglob("*.lin")) if path.is_dir() else [path]:
+            if not any(part.startswith(".") for part in file.relative_to(path).parts):
+                yield file
+
+
+def _read(names: Sequence[str | Path]) -> list[Linearisation]:
+    found = {name: list(_files(name)) for name in names}
+    problems = [f"{name}: no .lin file found" for name, paths in found.items() if not paths]
+    files = {file.resolve(): file for paths in found.values() for file in paths}
+    records: list[Linearisation] = []
+    for k, (resolved, file) in enumerate(files.items()):
+        system = resolved.with_name(_MODULE_FILE.sub(r"\1.lin", resolved.name))
+        if system == resolved or system not in files:
+            log.info("reading file %d of %d", k + 1, len(files))
+            try:
+                records += read_records(file)
+            except FowtioError as error:
+                problems.append(str(error))
+    problems += [
+        f"{r.source}: no structural states; switch on degrees of freedom in ElastoDyn"
+        for r in records
+        if not transformation.state_pairs(r)[0]
+    ]
+    if problems or not records:
+        raise ModelError("\n".join(problems) or "no linearisation files are given")
+    return records
+
+
+def _run(record: Linearisation) -> Path:
+    """Return the deck ROOT.fst of a file ROOT.N.lin; other files form one run per folder."""
+    path = Path(record.source)
+    if "FAST v7" in record.modules:
+        return path
+    numbered = re.fullmatch(r"(.*)\.\d+\.lin", path.name)
+    return path.with_name(f"{numbered[1]}.fst") if numbered else path.parent
+
+
+def _operating_points(records: Sequence[Linearisation]) -> list[list[Linearisation]]:
+    def same(a: Linearisation, b: Linearisation) -> bool:
+        return (
+            (_run(a), a.state_names) == (_run(b), b.state_names)
+            and abs((a.wind_speed or 0) - (b.wind_speed or 0)) <= WIND_TOLERANCE
+            and abs(a.rotor_speed - b.rotor_speed) <= SPEED_TOLERANCE * abs(a.rotor_speed) + 1e-3
+        )
+
+    groups: dict[Linearisation, list[Linearisation]] = {}
+    for record in records:
+        groups.setdefault(next((r for r in groups if same(r, record)), record), []).append(record)
+    return sorted(groups.values(), key=lambda g: (g[0].wind_speed or 0, g[0].rotor_speed))
+
+
+def _averaged(records: Sequence[Linearisation]) -> AveragedPoint:
+    first, blades = records[0], transformation.blade_count(records[0])
+    try:
+        mean, periodic = transformation.multi_blade(records, blades)
+    except ValueError as error:
+        raise ModelError(f"{first.source}: {error}") from None
+    kept = ~_spurious_azimuth(mean)
+    modes, variation = state_space_modes(replace(mean, A=mean.A * kept), periodic * kept)
+    before, after = map(transformation.periodicity, (np.array([r.A for r in records]), periodic))
+    equations, source = _second_order(records, mean, blades)
+    several = len(records) > 1
+    return AveragedPoint(
+        files=tuple(dict.fromkeys(Path(record.source) for record in records)),
+        wind_speed=np.nan if first.wind_speed is None else first.wind_speed,
+        blades=blades,
+        azimuths=np.array([record.azimuth for record in records]),
+        state_space=mean,
+        second_order=equations,
+        mass_source=source,
+        eigenvalues=np.linalg.eigvals(mean.A).astype(complex),
+        modes=modes,
+        variation=variation if several else variation + np.nan,
+        periodicity=(before, after) if several else (np.nan, np.nan),
+    )
+
+
+def _spurious_azimuth(mean: Linearisation) -> np.ndarray:
+    """Return the mask (x,) of the azimuth if it has a stiffness, which a turning rotor lacks."""
+    generator = np.array(mean.state_dof) == "generator_azimuth"
+    azimuth, speed = generator & (mean.state_rate == 0), generator & (mean.state_rate == 1)
+    stiff = np.abs(mean.A[speed, azimuth]).sum() > _MAX_AZIMUTH_STIFFNESS
+    return azimuth & stiff & (abs(mean.rotor_speed) > STANDSTILL)
+
+
+def _second_order(
+    records: Sequence[Linearisation], mean: Linearisation, blades: int
+) -> tuple[SecondOrder, str]:
+    """Return M, B and K, and the source of M. State matrices alone give only M⁻¹B and M⁻¹K."""
+    deck, reason = _run(records[0]), "no deck of the same name is beside the files"
+    if deck.suffix == ".fst" and deck.is_file():
+        try:
+            return deck_second_order(records, deck), f"the deck {deck.name}"
+        except (FowtioError, ValueError) as error:
+            reason = str(error)
+    if "M" in records[0].jacobians:
+        mass = transformation.mean_mass(records, [r.jacobians["M"] for r in records], blades)
+        return second_order(mean, mass), "the file"
+    positions, rates = transformation.state_pairs(mean)
+    elastodyn = all(mean.state_dof[k] for k in positions)
+    if elastodyn and LoadInputs(records[0]).complete:
+        mean = in_model_axes(mean, has_euler_angles(mean))
+        mass = np.linalg.inv(LoadInputs(mean).inverse_mass)
+        return second_order(transformation.quasi_static(mean), mass), "the load inputs"
+    keys = transformation.state_keys(mean)
+    accelerations = transformation.quasi_static(mean).A[rates]
+    return SecondOrder(
+        dofs=tuple(keys[k] for k in positions),
+        mass=np.eye(len(positions)),
+        damping=-accelerations[:, rates],
+        stiffness=-accelerations[:, positions],
+        wind_force=None,
+        point=mean.state_point[positions],
+        rotor_speed=mean.rotor_speed,
+    ), f"identity ({reason})"
+
+
+def _alerts(point: AveragedPoint, record: Linearisation) -> Iterator[Alert]:
+    turning = abs(record.rotor_speed) > STANDSTILL
+    for code, message, remedy in (*(_sampling(point, record) if turning else ()), *_growth(point)):
+        yield Alert(severity=WARNING, code=code, message=f"{point.label}: {message}", remedy=remedy)
+    if lost := sum(record.D.shape) - sum(point.state_space.D.shape):
+        text = f"Left out because only some blades have them: {counted(lost, 'signal')}."
+        yield Alert(severity=INFO, code="assumption", message=text)
+
+
+def _sampling(point: AveragedPoint, record: Linearisation) -> Iterator[tuple[str, str, str]]:
+    """Yield code, message and remedy for each reason to doubt the average of a turning rotor."""
+    remaining = transformation.azimuth_weights(point.azimuths, point.blades)[1]
+    if remaining > _MAX_HARMONIC:
+        yield (
+            "azimuths",
+            f"the average of {counted(len(point.azimuths), 'azimuth')} retains "
+            f"{100 * remaining:.0f} % of the {point.blades}P variation.",
+            "Linearise at four or more equally spaced azimuths.",
+        )
+    if _spurious_azimuth(point.state_space).any():
+        text = "the averaged torque depends on the azimuth; the modes omit this column of A."
+        yield "periodicity", text, "Remove the azimuth state from A before designing a controller."
+    beam = [name.startswith("BD") for name in record.state_names]
+    if point.blades < 3:
+        text = "a rotor with fewer than three blades remains periodic in any coordinates."
+        yield "periodicity", text, "The averaged modes are approximate; use a Floquet analysis."
+    elif not record.state_rotating[beam].all():
+        text = "BeamDyn's states are not in the rotating frame, so they are not transformed."
+        yield "periodicity", text, "Linearise with RotStates True."
+    elif (point.variation > _MAX_VARIATION).any():
+        k = point.variation.argmax()
+        yield (
+            "periodicity",
+            f"the eigenvalue of the mode '{dof_label(point.modes.names[k])}' varies by "
+            f"{100 * point.variation[k]:.0f} % with azimuth.",
+            "Check that the blades are equal and that the operating point is steady.",
+        )
+
+
+def _growth(point: AveragedPoint) -> Iterator[tuple[str, str, str]]:
+    """Yield unstable modes. The azimuth is neutrally stable, whatever its averaged column says."""
+    model = point.state_space
+    azimuth = (np.array(model.state_dof) == "generator_azimuth") & (model.state_rate == 0)
+    values = np.linalg.eigvals(model.A * ~azimuth)
+    modes, real = point.modes, values[values.imag == 0].real
+    found = [
+        f"{dof_label(name)} has a damping ratio of {100 * ratio:.2f} %"
+        for name, ratio in zip(modes.names, modes.damping_ratio, strict=True)
+        if ratio < _NEGATIVE_DAMPING
+    ]
+    found += [f"a real eigenvalue is {value:+.3g} 1/s" for value in real if value > _DIVERGENCE]
+    if found:
+        remedy = "Check that the operating point is steady; drag or a controller may stabilise it."
+        yield "unstable_mode", f"the linear model is unstable: {'; '.join(found)}.", remedy
+
+
+def _mixed_models(points: Sequence[AveragedPoint]) -> Iterator[Alert]:
+    repeated = [label for label, count in Counter(p.label for p in points).items() if count > 1]
+    kinds = {frozenset(p.modes.dofs) - {"generator_azimuth"} for p in points}
+    if repeated or len(kinds) > 1:
+        what = f"Several runs are at {'; '.join(repeated)}"
+        yield Alert(
+            severity=WARNING,
+            code="mixed_models",
+            message=f"{what if repeated else 'The runs have different degrees of freedom'}.",
+            remedy="The Campbell diagram connects them all; give the files of one model only.",
+        )

@@ -1,0 +1,186 @@
+"""The documents of `linearise` and `mbc`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from fowtio.alerts import counted, notes_of
+from fowtio.formats.matlab import write_mat
+from fowtio.openfast.linearisation.linearise import Linearisations, LinearisedPoint
+from fowtio.openfast.linearisation.mbc import AveragedPoint, MbcResult
+from fowtio.openfast.linearisation.trim import RPM
+from fowtio.openfast.report import InputSummary, changes_by_file, with_changes
+from fowtio.report.document import Bullets, Cover, Document, Rows, Section, Verbatim
+from fowtio.report.quantities import dof_label
+from fowtio.report.table import Table, table_of
+from fowtio.results.report.campbell import campbell_drawing, campbell_section
+
+_MBC_LEAD = (
+    "These are the modes of the system that was linearised, after the multi-blade coordinate (MBC)"
+    " transformation and the average over azimuth. If the files hold the turbine alone, they are"
+    " not the modes of the floater."
+)
+_MBC_LIMITS = (
+    "The modes are the eigenvalues of the azimuth-averaged state matrix. Periodic terms that remain"
+    " after the transformation are neglected; there is no Floquet analysis.",
+    "The results contain only what the files contain. A linearisation by OpenFAST usually has no"
+    " controller and no frequency-dependent added mass or radiation damping.",
+    "Modes with more than 98 % damping and those of aerodynamic, radiation and mooring states are"
+    " not shown.",
+)
+_LINEARISE_LIMITS = (
+    "Each operating point is a trim in steady wind and still water, at constant blade pitch and"
+    " generator torque. The linearisation files contain no controller.",
+    "By default, they contain no quadratic drag, radiation memory, dynamic inflow or unsteady"
+    " aerofoils. The changes to the deck show which models were active.",
+    "At a wind speed of 0, aerodynamics is switched off.",
+)
+
+
+def linearise_document(made: Linearisations, source: Path) -> Document:
+    """Return the operating points and the changes to the deck; it fails with any trim."""
+    table, folder = _trim_table(made.points), made.points[0].deck.parents[1]
+    shared = [row for row in changes_by_file(made.changes["all runs"]) if row[0] == "changed"]
+    steps = [f"Campbell diagram: fowtio mbc {folder}"]
+    steps += [f"Study with these files: fowtio run {made.study}"] if made.study else []
+    document = Document(
+        name="linearise",
+        title=f"Linearisations of {source.name}",
+        cover=Cover(kind="OpenFAST linearisation", origin=source.name, tables=[table]),
+        summary=[Rows("Changes in all runs (the report lists every change)", shared), table],
+        closing=[Verbatim("\n".join(steps))],
+        sections=[Section("Assumptions and limits", [Bullets("", _LINEARISE_LIMITS)])],
+        data={"operating_points": made.points, "study": made.study},
+        passed=all(point.trim.converged for point in made.points),
+    )
+    return with_changes(
+        document, InputSummary(changes=made.changes, libraries=(), alerts=made.alerts)
+    )
+
+
+def _trim_table(points: Sequence[LinearisedPoint]) -> Table:
+    cells = {
+        "Wind [m/s]": lambda p: p.trim.wind_speed,
+        "Rotor speed [rpm]": lambda p: p.trim.rotor_speed / RPM,
+        "Blade pitch [deg:.2f]": lambda p: np.degrees(p.trim.blade_pitch),
+        "Torque [kN m:.1f]": lambda p: p.trim.generator_torque / 1e3,
+        "Surge [m:.2f]": lambda p: p.trim.offset[0],
+        "Platform pitch [deg:.2f]": lambda p: np.degrees(p.trim.offset[4]),
+        "Runs [-:.0f]": lambda p: p.trim.iterations,
+        "Residual [-:.2f]": lambda p: p.trim.residual,
+        "Trim": lambda p: "converged" if p.trim.converged else "not converged",
+        "Files": lambda p: f"{len(p.files)} {'reused' if p.reused else 'new'}",
+    }
+    note = "The torque is that of the generator. The residual is relative to its tolerance."
+    return table_of("trim", "Operating points", points, cells, note)
+
+
+def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> Document:
+    """Return the Campbell diagram, the remaining periodicity and all matrices."""
+    diagram, points = result.campbell, result.points
+    table, drawing = _point_table(points), campbell_drawing(diagram, axis, max_frequency)
+    files = [file for point in points for file in point.files]
+    notes = [*_mass_sources(points), *notes_of(result.alerts)]
+    modes = [_mode_table(point) for point in points]
+    return Document(
+        name="mbc",
+        title="Modes in multi-blade coordinates",
+        alerts=result.alerts,
+        cover=Cover(
+            kind="Modal analysis of linearisation files",
+            origin=counted(len(files), "linearisation file"),
+            lead=_MBC_LEAD,
+            inputs=files,
+        ),
+        summary=[table, *diagram.tables(max_frequency)[:2], Bullets("Notes", notes)],
+        sections=[
+            campbell_section(diagram, max_frequency),
+            Section("Operating points", [table], fold=modes),
+            Section("Assumptions and limits", [Bullets("", [*_MBC_LIMITS, *notes])]),
+        ],
+        sheets=[("Campbell", [table, *diagram.tables()]), ("Modes", modes)],
+        drawings=lambda: [drawing],
+        attachments={"mbc.mat": lambda path: write_mat(path, {"points": [*map(_arrays, points)]})},
+        data={
+            "campbell": diagram,
+            "operating_points": [_arrays(p) | _point_data(p) for p in points],
+            "units": {"azimuths": "rad", "eigenvalues": "1/s, real and imaginary part"},
+        },
+    )
+
+
+def _mass_sources(points: Sequence[AveragedPoint]) -> list[str]:
+    """Return where the mass matrices come from; the most frequent source lists no points."""
+    labels: dict[str, list[str]] = {}
+    for point in points:
+        labels.setdefault(point.mass_source, []).append(point.label)
+    usual = max(labels, key=lambda source: len(labels[source]))
+    places = {source: "; ".join(at) for source, at in labels.items() if source != usual}
+    places[usual] = "the other operating points" if places else "all operating points"
+    return [f"Source of the mass matrix at {at}: {source}." for source, at in places.items()]
+
+
+def _percent(fraction: float) -> float | None:
+    return None if np.isnan(fraction) else 100 * float(fraction)
+
+
+def _point_table(points: Sequence[AveragedPoint]) -> Table:
+    cells = {
+        "Operating point": lambda p: p.label,
+        "First file": lambda p: Path(*p.files[0].parts[-2:]).as_posix(),
+        "Azimuths [-:.0f]": lambda p: len(p.azimuths),
+        "States [-:.0f]": lambda p: len(p.eigenvalues),
+        "Periodicity before MBC [%]": lambda p: _percent(p.periodicity[0]),
+        "Periodicity after MBC [%]": lambda p: _percent(p.periodicity[1]),
+    }
+    note = "The periodicity is the RMS variation of A with azimuth, relative to its mean."
+    return table_of("mbc_points", "Operating points", points, cells, note)
+
+
+def _modes(point: AveragedPoint) -> list[dict[str, Any]]:
+    modes, hertz = point.modes, point.modes.frequency / (2 * np.pi)
+    return [
+        {
+            "name": name,
+            "frequency_hz": hertz[k],
+            "damped_frequency_hz": hertz[k] * np.sqrt(1 - modes.damping_ratio[k] ** 2),
+            "period_s": 1 / hertz[k],
+            "damping_ratio": modes.damping_ratio[k],
+            "variation": point.variation[k],
+        }
+        for k, name in enumerate(modes.names)
+    ]
+
+
+def _mode_table(point: AveragedPoint) -> Table:
+    cells = {
+        "Mode": lambda m: dof_label(m["name"]),
+        "Natural frequency [Hz]": lambda m: m["frequency_hz"],
+        "Damped frequency [Hz]": lambda m: m["damped_frequency_hz"],
+        "Damping ratio [%]": lambda m: _percent(m["damping_ratio"]),
+        "Variation with azimuth [%]": lambda m: _percent(m["variation"]),
+    }
+    return table_of("mbc_modes", f"All modes at {point.label}", _modes(point), cells)
+
+
+def _arrays(point: AveragedPoint) -> dict[str, Any]:
+    """Return what the JSON document and the .mat file have in common."""
+    names = (*"ABCD", "state_names", "input_names", "output_names", "state_point", "rotor_speed")
+    return {
+        **{n: getattr(point, n) for n in ("wind_speed", "azimuths", "eigenvalues", "mass_source")},
+        **{n: getattr(point.state_space, n) for n in names},
+        **{n: getattr(point.second_order, n) for n in ("dofs", "mass", "damping", "stiffness")},
+    }
+
+
+def _point_data(point: AveragedPoint) -> dict[str, Any]:
+    return {
+        "files": point.files,
+        "eigenvalues": np.column_stack([point.eigenvalues.real, point.eigenvalues.imag]),
+        "periodicity": dict(zip(("before", "after"), point.periodicity, strict=True)),
+        "modes": _modes(point),
+    }

@@ -1,0 +1,308 @@
+"""The steady operating point of OpenFAST, and the linearisation about it.
+
+A floater needs many minutes of simulated time to come to rest. Newton's method is faster: a short
+run gives the unbalanced mean load, and fowtio's stiffness gives the next position. The last run
+starts there and uses OpenFAST's CalcSteady only to damp the vibrations of tower and blades.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.atomic import remove_file
+from fowtio.errors import ModelError
+from fowtio.formats.openfast.edit import set_matrix
+from fowtio.formats.series.read import read_timeseries
+from fowtio.openfast.input_files import MAIN, MOTIONS
+from fowtio.openfast.linearisation.inputs import (
+    AERO,
+    ED,
+    HYDRO,
+    NEGLIGIBLE,
+    NEVER,
+    PLATFORM_SWITCHES,
+    SERVO,
+    RunInput,
+)
+from fowtio.openfast.runs import run_program
+from model.conventions import PLATFORM_DOFS, point_motion
+from model.describe import quantity
+from model.dynamics.force import ConstantMatrices, widen
+from model.system.assemble import all_parts
+from model.turbine.aero.performance import rotor_derivatives
+from model.turbine.structure.contributions import mooring_contribution, turbine_contribution
+
+RPM = np.pi / 30
+MAX_ITERATIONS = 8
+ANGLE_TOLERANCE = np.radians(0.1)  # of rotations, blade pitch, and translations over hub height
+SPEED_RTOL = 0.005  # changes the aerodynamic damping by about as much
+_MAX_STEP = np.radians(5.0)  # keeps a Newton step within the range of the tangent stiffness
+_STEPS, _TRIM_TIME = 100, 5.0  # per time scale, and in time scales
+_UNSTEADY_STEPS = 500  # AeroDyn integrates the unsteady aerofoil states explicitly
+_SPRING_FREQUENCY, _DECAY_RATE = 3.0, 3.0  # per time scale
+_TO_SI = np.repeat([1.0, np.pi / 180], 3)
+_REMEDY = "Change an input with --set NAME=VALUE, such as a smaller DT if the run diverges."
+
+
+@dataclass(frozen=True, kw_only=True)
+class Trim:
+    """The operating point of a linearisation.
+
+    Attributes
+    ----------
+    generator_torque : float
+        On the high-speed shaft.
+    offset : six floats
+        ElastoDyn's platform displacements.
+    iterations : int
+        Runs before the linearisation.
+    residual : float
+        Largest of the last correction and of the deviations from the trim during the linearisation,
+        each divided by its tolerance.
+    """
+
+    wind_speed: float = quantity("m/s")
+    rotor_speed: float = quantity("rad/s")
+    blade_pitch: float = quantity("rad")
+    generator_torque: float = quantity("N m")
+    offset: list[float] = quantity("m, rad")
+    iterations: int = 0
+    residual: float = np.inf
+    converged: bool = False
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Job:
+    """One operating point to linearise.
+
+    Attributes
+    ----------
+    point : OperatingPoint
+        fowtio's approximation of it, which gives the Jacobian of the trim.
+    system : {"whole", "turbine", "clamped"}
+    """
+
+    run: RunInput
+    model: Model
+    point: OperatingPoint
+    start: Trim
+    system: str
+    azimuths: int
+    free_generator: bool
+
+
+def _time_scale(model: Model) -> float:
+    """Return the Froude time scale of the hub height [s]; 3 s for a 5 MW turbine."""
+    return float(np.sqrt(model.structure.hub_height / model.gravity))
+
+
+def springs(model: Model, point: OperatingPoint) -> ConstantMatrices:
+    """Return the support of the turbine alone, preloaded with the mean load.
+
+    It has the inertia of the turbine, because OpenFAST diverges with a damped, massless platform.
+    """
+    turbine = widen(turbine_contribution(point.turbine), PLATFORM_DOFS)
+    omega, inertia = _SPRING_FREQUENCY / _time_scale(model), np.diag(turbine.mass).copy()
+    inertia[5] = max(inertia[5], inertia[4] / 10)  # the thrust of an upwind rotor destabilises yaw
+    weight = np.eye(6)[2] * inertia[0] * model.gravity
+    return ConstantMatrices(
+        "springs",
+        PLATFORM_DOFS,
+        mass=np.diag(inertia),
+        stiffness=np.diag(omega**2 * inertia),
+        damping=np.diag(omega * inertia),
+        force=turbine.stiffness @ -turbine.point - turbine.force + weight,
+    )
+
+
+def trim_and_linearise(job: Job, program: Path) -> Trim:
+    """Run OpenFAST until the .lin files are in the folder of the job; raise ModelError."""
+    trim, run = job.start, job.run
+    duration = _set_time_step(job)
+    run.set(MAIN, {"TMax": duration})
+    mean = dict(zip(job.point.outputs.names, job.point.outputs.mean, strict=True))
+    run.set(ED, {"GenDOF": False, "TTDspFA": mean.get("TTDspFA", 0.0)})
+    if job.system == "turbine":
+        _set_preload(run, springs(job.model, job.point).force)
+    while trim.residual > 1 and trim.iterations < MAX_ITERATIONS:
+        trim = _corrected(job, trim, _simulate(run, trim, program))
+    for file in run.folder.glob("*.lin"):  # of an OpenFAST that outlived an interruption
+        remove_file(run.folder, file.name)
+    _set_linearisation(job, duration)
+    record = _simulate(run, trim, program)
+    last = record["Time"] >= record["Time"][-1] - _revolution(trim)
+    deviation = _size(job, _motion(record)[:, last].mean(axis=1) - trim.offset) / ANGLE_TOLERANCE
+    speed = record["RotSpeed"][last].mean() * RPM / trim.rotor_speed if trim.rotor_speed else 1.0
+    residual = float(max(trim.residual, deviation, abs(speed - 1) / SPEED_RTOL))
+    return replace(trim, residual=residual, converged=residual <= 1)
+
+
+def _revolution(trim: Trim) -> float:
+    """Return the rotor period [s]; zero at standstill."""
+    return 2 * np.pi / trim.rotor_speed if trim.rotor_speed else 0.0
+
+
+def _set_time_step(job: Job) -> float:
+    """Set a step that divides the azimuth interval; return a duration of whole revolutions [s]."""
+    run, scale = job.run, _time_scale(job.model)
+    step = scale / _STEPS if run[MAIN].integer("CompElast") == 1 else run[MAIN].positive("DT")
+    if AERO in run.texts and run[AERO].integer("UA_Mod"):
+        step = min(step, scale / _UNSTEADY_STEPS)
+    period = _revolution(job.start) or scale
+    interval = period / job.azimuths
+    step = interval / np.ceil(interval / step)
+    # OpenFAST takes the first step after each azimuth, which a slightly slow rotor must reach.
+    step *= 1 + (0.2 if job.free_generator else 0.01) * step / period
+    solver = {"ModCoupling": 3, "RhoInf": 0, "NumCrctn": 0}
+    run.set(MAIN, {"DT": step, "DT_Out": '"DEFAULT"', "OutFileFmt": 1, **solver})
+    for file, name in ((ED, "DT"), (SERVO, "DT"), (AERO, "DTAero"), (HYDRO, "RdtnDT")):
+        run.set(file, {name: '"DEFAULT"'})
+    return float(period * np.ceil(_TRIM_TIME * scale / period))
+
+
+def _simulate(run: RunInput, trim: Trim, program: Path) -> dict[str, np.ndarray]:
+    """Run OpenFAST from an operating point and return its channels, in OpenFAST's units."""
+    pitch = np.degrees(trim.blade_pitch)
+    run.set(ED, dict(zip(MOTIONS, np.round(trim.offset / _TO_SI, 5), strict=True)))
+    run.set(ED, {"RotSpeed": trim.rotor_speed / RPM, **{f"BlPitch({k})": pitch for k in (1, 2, 3)}})
+    run.set(SERVO, {f"PitNeut({k})": pitch for k in (1, 2, 3)})
+    run.set(SERVO, {"VS_RtTq": max(trim.generator_torque, 0.0)})
+    run.set(SERVO, {"TimGenOn": 0 if trim.rotor_speed else NEVER})
+    main = run.save()
+    if error := run_program(program, MAIN, run.folder, _REMEDY):
+        raise ModelError(error)
+    output = main.with_suffix(".out")
+    if b"NaN" in output.read_bytes()[-2000:]:  # OpenFAST still terminates normally
+        raise ModelError(
+            f"the simulation diverged, see {output}. Try a smaller step with --set DT=VALUE."
+        )
+    series = read_timeseries(output)
+    return {"Time": series.time, **dict(zip(series.names, series.data.T, strict=True))}
+
+
+def _motion(record: dict[str, np.ndarray]) -> np.ndarray:
+    """Return the platform displacements (6, n) [m, rad]."""
+    return _TO_SI[:, None] * [record[name] for name in MOTIONS]
+
+
+def _size(job: Job, displacement: np.ndarray) -> float:
+    """Return the largest rotation, or translation over hub height, of a displacement (6)."""
+    return float(np.abs(displacement / np.repeat([job.model.structure.hub_height, 1], 3)).max())
+
+
+def _window(time: np.ndarray) -> np.ndarray:
+    """Return weights (3, n) that give the mean of a signal and of its first two derivatives.
+
+    The window is sin⁴. It suppresses the tower vibration, and over whole revolutions 3P exactly.
+    """
+    rate = np.pi / time[-1]
+    sin, cos = np.sin(rate * time), np.cos(rate * time)
+    weights = [sin**4, -4 * rate * sin**3 * cos, rate**2 * (12 * sin**2 * cos**2 - 4 * sin**4)]
+    return np.array(weights) / np.sum(sin**4)
+
+
+def _corrected(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
+    """Return the next Newton iterate; deflections and preload go directly into the input."""
+    run, window = job.run, _window(record["Time"])
+    mean = {name: float(window[0] @ values) for name, values in record.items()}
+    for kind in ("TTDspFA", "TTDspSS", "OoPDefl", "IPDefl"):
+        run.set(ED, {kind: np.mean([v for k, v in mean.items() if k.startswith(kind)]).round(5)})
+    structure = run[ED]
+    to_reference = np.eye(6)
+    to_reference[:3] = point_motion([structure.number(f"PtfmRef{axis}t") for axis in "xyz"])
+    offset = np.linalg.solve(to_reference, trim.offset)
+    motion = window @ (np.linalg.solve(to_reference, _motion(record)).T - offset)
+    hub = point_motion([0.0, 0.0, job.model.structure.hub_height])[0]
+    gearing = structure.number("GBoxEff") / 100 / structure.number("GBRatio")
+    torque = 1e3 * mean["RotTorq"] if trim.rotor_speed else 0.0
+    pitch, torque, thrust = _rotor_step(job, trim, torque, gearing, hub @ motion[1])
+    matrices = _platform_matrices(job, offset)
+    load = np.einsum("kij,kj->i", matrices, motion) + hub * thrust  # K q + B q' + M q''
+    free, step = np.array([structure.flag(name) for name in PLATFORM_SWITCHES]), np.zeros(6)
+    basis = np.linalg.inv(to_reference)[:, free]
+    step[free] = np.linalg.lstsq(basis.T @ matrices[0] @ basis, basis.T @ load)[0]
+    size = _size(job, step)
+    if job.system == "turbine":
+        _set_preload(run, run[HYDRO].array("AddF0", 6, 1)[:, 0] - load)
+    step *= (job.system == "whole") / max(size / _MAX_STEP, 1)
+    return replace(
+        trim,
+        offset=(trim.offset + step).tolist(),
+        blade_pitch=pitch,
+        generator_torque=torque * gearing,
+        iterations=trim.iterations + 1,
+        residual=max(size, abs(pitch - trim.blade_pitch)) / ANGLE_TOLERANCE,
+    )
+
+
+def _platform_matrices(job: Job, offset: np.ndarray) -> np.ndarray:
+    """Return stiffness, damping and mass (3, 6, 6) of the platform motions at an offset (6)."""
+    model, point = job.model, job.point
+    parts = [turbine_contribution(point.turbine), springs(model, point)]
+    if job.system == "whole":
+        parts = all_parts(point.system, replace(point.mean, mooring=None))
+        parts += [mooring_contribution(model.mooring, offset, "")] if model.mooring else []
+    rigid = [widen(part, PLATFORM_DOFS) for part in parts]
+    return np.sum([(part.stiffness, part.damping, part.mass) for part in rigid], axis=0)
+
+
+def _rotor_step(
+    job: Job, trim: Trim, torque: float, gearing: float, hub_velocity: float
+) -> tuple[float, float, float]:
+    """Return the next blade pitch, and the rotor torque and change of thrust with the hub at rest.
+
+    Above rated wind, the pitch is corrected to give the rated torque.
+    """
+    if job.point.controlled is None:
+        return trim.blade_pitch, torque, 0.0
+    rotor, start, step = job.point.controlled.rotor, job.start, 0.0
+    slopes = rotor_derivatives(
+        rotor.performance, start.wind_speed, start.rotor_speed, start.blade_pitch
+    )
+    torque += slopes.torque_wind * hub_velocity
+    rated = start.generator_torque * rotor.gear_ratio > 0.99 * rotor.controller.torque.rated_torque
+    if rated and rotor.controller.pitch is not None and slopes.torque_pitch < 0:
+        wanted = (
+            trim.blade_pitch + (start.generator_torque / gearing - torque) / slopes.torque_pitch
+        )
+        # Just above rated wind, OpenFAST's rotor may not reach the rated torque at any pitch.
+        limits = min(start.blade_pitch, 0.0), start.blade_pitch + _MAX_STEP
+        step = float(np.clip(wanted, *limits)) - trim.blade_pitch
+    thrust = slopes.thrust_wind * hub_velocity + slopes.thrust_pitch * step
+    return trim.blade_pitch + step, float(torque + slopes.torque_pitch * step), thrust
+
+
+def _set_preload(run: RunInput, force: np.ndarray) -> None:
+    run.texts[HYDRO] = set_matrix(run.texts[HYDRO], "AddF0", force[:, None], digits=8)
+
+
+def _set_linearisation(job: Job, duration: float) -> None:
+    """Linearise in the second revolution, or after `duration` at standstill.
+
+    A large TrimTol is met at the first comparison of two revolutions. A small one is not met, and
+    OpenFAST then linearises at TMax. The added damping does not enter the matrices.
+    """
+    run, structure, turning = job.run, job.model.structure, job.start.rotor_speed > 0
+    per_mass = 2 * _DECAY_RATE / _time_scale(job.model)
+    tower = structure.tower.mass_density.mean() * structure.tower.length / structure.tower.nodes
+    masses = structure.rotor.node_mass
+    outer_blade = masses[-len(masses) // 3 :].mean()
+    values = {
+        "Linearize": True,
+        "CalcSteady": True,
+        "TrimCase": 2,
+        "TrimGain": NEGLIGIBLE,
+        "TrimTol": 1e30 if turning else NEGLIGIBLE,
+        "TMax": 4 * _revolution(job.start) or duration,
+        "NLinTimes": job.azimuths if turning else 1,
+        "LinInputs": 1 if turning else 2,
+        "Twr_Kdmp": f"{2 * per_mass * tower:.3g}",  # the top mass adds to the modal mass
+        "Bld_Kdmp": f"{per_mass * outer_blade:.3g}",
+    }
+    run.set(MAIN, values)
+    run.set(ED, {"GenDOF": job.free_generator and turning})

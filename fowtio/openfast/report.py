@@ -1,0 +1,219 @@
+"""What `fowtio openfast` reports: changes to the deck, native libraries, and the comparison."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.openfast.input import read_input
+from fowtio.formats.openfast.native import NativeLibrary
+from fowtio.openfast.changes import DeckChange, compare_decks
+from fowtio.openfast.input_files import MAIN, WIND, Run
+from fowtio.openfast.missing import missing_files
+from fowtio.openfast.runs import (
+    Plan,
+    record,
+    reference_table,
+    run_all,
+    why_not_compared,
+    write_runs,
+)
+from fowtio.progress import log
+from fowtio.report.document import Block, Bullets, Cover, Document, Rows, Section, Verbatim
+from fowtio.report.table import Table, table_of
+from fowtio.study.study_file import Study
+from fowtio.validation.report import validation_document
+from fowtio.validation.study import validate_study
+
+_CONVERSION = "conversion to OpenFAST 5"
+_INFLOW_STEP = 0.0125  # s; a quarter of the step at which the torque is up to 14 % too high
+_METHOD = (
+    "The lists come from a comparison of the deck with the files that OpenFAST reads. "
+    "Output settings and channel lists are not compared."
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class InputSummary:
+    """How the input of the runs differs from the deck.
+
+    Attributes
+    ----------
+    changes : dict
+        By scope: the conversion, all runs, or the name of one run.
+    """
+
+    changes: dict[str, Sequence[DeckChange]]
+    libraries: tuple[NativeLibrary, ...]
+    alerts: tuple[Alert, ...]
+
+
+def summarise(study: Study, runs: Sequence[Run], folder: Path) -> InputSummary:
+    """Compare the input files that `write_runs` wrote into a folder with the deck of a study."""
+    deck = study.require_deck("running OpenFAST")
+    mains = {run.name: folder / run.name / MAIN for run in runs}
+    return InputSummary(
+        changes=deck_changes(deck, runs[0].deck or deck, mains),
+        libraries=tuple(dict.fromkeys(library for run in runs for library in run.libraries)),
+        alerts=tuple(dict.fromkeys([*_alerts(read_deck(deck), runs), *_step_alerts(runs, mains)])),
+    )
+
+
+def deck_changes(deck: Path, base: Path, mains: dict[str, Path]) -> dict[str, Sequence[DeckChange]]:
+    """Return by scope the changes from a deck to its conversion `base` and on to named runs."""
+    own = {name: compare_decks(base, main) for name, main in mains.items()}
+    common = [c for c in next(iter(own.values())) if all(c in found for found in own.values())]
+    changes = {_CONVERSION: compare_decks(deck, base), "all runs": common}
+    changes |= {name: [c for c in found if c not in common] for name, found in own.items()}
+    return {scope: found for scope, found in changes.items() if found}
+
+
+def _alerts(deck: Deck, runs: Sequence[Run]) -> Iterator[Alert]:
+    for missing in missing_files(deck):
+        if missing.name != "StC_CMODE" or not all(run.libraries for run in runs):
+            text = f"The deck lacks {missing.file} ({missing.name})."
+            yield Alert(severity=WARNING, code="missing_file", message=text, remedy=missing.effect)
+    if deck.aerodynamics and not any(r.case.wind_speed or r.keeps_turbine for r in runs):
+        text = "The deck has aerodynamics, but the runs have no wind."
+        remedy = "Give a wind speed in a study file; fowtio init FOLDER --deck DECK writes one."
+        if deck.blades is None:
+            remedy = "The deck lacks the files of AeroDyn 15; OpenFAST 5 has no AeroDyn 14."
+        yield Alert(severity=WARNING, code="no_wind", message=text, remedy=remedy)
+
+
+def _step_alerts(runs: Sequence[Run], mains: dict[str, Path]) -> Iterator[Alert]:
+    """Warn of the error of DBEMT in discrete time; see validation/scripts/inflow_time_step.py."""
+    for run in runs:
+        main = read_input(mains[run.name])
+        if not run.intensity or run.case.parked or main.integer("CompAero", 0) != 2:
+            continue
+        form, step = read_input(main.file("AeroFile")).integer("DBEMT_Mod", 0), main.number("DT")
+        if form in (1, 2) and step > _INFLOW_STEP:
+            yield Alert(
+                severity=WARNING,
+                code="inflow_time_step",
+                message=f"With DBEMT_Mod {form} and DT = {step:g} s, OpenFAST overestimates the "
+                "mean power and thrust in turbulence below rated wind speed.",
+                remedy=f"Use DBEMT_Mod 3 with tau1_const, or a DT of at most {_INFLOW_STEP:g} s.",
+            )
+
+
+def run_openfast(
+    study: Study,
+    folder: Path,
+    plan: Plan,
+    program: Path | None,
+    *,
+    jobs: int,
+    announce: Callable[[Document], None] | None,
+) -> Document:
+    """Write the input files, run them if there is a program, and compare the records.
+
+    `announce` receives the changes to the deck before OpenFAST starts. Without it, the native
+    libraries that OpenFAST will load are logged as warnings.
+    """
+    study, runs = write_runs(study, folder, plan)
+    summary = summarise(study, runs, folder)
+    if announce is not None:
+        announce(Document(alerts=summary.alerts if program else (), summary=_listing(summary)))
+    if program is None:
+        lead = "OpenFAST was not run."
+        if any(run.intensity for run in runs):
+            lead += f" Run TurbSim first in each folder that has {WIND}."
+        return with_changes(_input_document(study, runs, folder, lead), summary)
+    if announce is None:
+        for library in summary.libraries:
+            log.warning(f"OpenFAST will load the native library {library}")
+    run_all(runs, folder, program, jobs=jobs)
+    if reason := why_not_compared(runs, plan):
+        lead = f"OpenFAST completed all runs of {runs[0].duration:g} s. {reason}"
+        return with_changes(_input_document(study, runs, folder, lead), summary)
+    return with_changes(_comparison_document(study), summary)
+
+
+def _listing(summary: InputSummary) -> list[Block]:
+    """Return the changes, one line per file, and the libraries."""
+    changes = summary.changes.items()
+    rows = [Rows(f"Changes to the deck: {scope}", list(changes_by_file(c))) for scope, c in changes]
+    return [*rows, Bullets("Native libraries that OpenFAST will load", _libraries(summary))]
+
+
+def with_changes(document: Document, summary: InputSummary) -> Document:
+    """Return a document with the changes to the deck in its report and its data."""
+    changes = [{"scope": s, **asdict(c)} for s, found in summary.changes.items() for c in found]
+    return replace(
+        document,
+        alerts=[*summary.alerts, *document.alerts],
+        sections=[*document.sections, _section(summary)],
+        data={**document.data, "deck_changes": changes, "native_libraries": summary.libraries},
+    )
+
+
+def _section(summary: InputSummary) -> Section:
+    """Return the section of the report; inputs that only one version has are folded away."""
+    changed, others = [], []
+    for scope, changes in summary.changes.items():
+        both = [c for c in changes if None not in (c.old, c.new)]
+        changed.append(_table(f"Changed values: {scope}", both))
+        rest = [c for c in changes if c not in both]
+        others.append(_table(f"Added and removed inputs: {scope}", rest))
+    libraries = Bullets("Native libraries", _libraries(summary))
+    return Section(
+        "Changes to the deck",
+        (_METHOD, libraries, *(table for table in changed if table.rows)),
+        fold=tuple(table for table in others if table.rows),
+    )
+
+
+def _comparison_document(study: Study) -> Document:
+    document = validation_document(validate_study(study))
+    table = reference_table(study, study.path.parent)
+    return replace(
+        document,
+        closing=[Verbatim(f"To keep the records as references of {study.path.name}:\n{table}")],
+        data={**document.data, "reference_table": table},
+    )
+
+
+def _input_document(study: Study, runs: Sequence[Run], folder: Path, lead: str) -> Document:
+    """Return the runs that are not compared with the model; `lead` gives the reason."""
+    mains = [folder / run.name / MAIN for run in runs]
+    records = [record(folder, run) for run in runs if record(folder, run).exists()]
+    references = reference_table(study, study.path.parent)
+    return Document(
+        name="openfast",
+        title=study.title or study.path.stem,
+        cover=Cover(
+            kind="OpenFAST input",
+            origin=f"OpenFAST deck {study.require_deck('running OpenFAST').name}",
+            commission=study.commission,
+            lead=lead,
+        ),
+        summary=[Verbatim("\n".join(map(str, [lead, *mains, *records])))],
+        data={"status": lead, "input": mains, "records": records, "references": references},
+    )
+
+
+def _libraries(summary: InputSummary) -> list[str]:
+    return [str(library) for library in summary.libraries] or ["none"]
+
+
+def changes_by_file(changes: Sequence[DeckChange]) -> Iterator[tuple[str, str]]:
+    """Yield the kind of change and the text for each file, changed values first."""
+    for kind, text in {
+        "changed": lambda c: None not in (c.old, c.new) and f"{c.name} {c.old} → {c.new}",
+        "removed": lambda c: c.new is None and f"{c.name} {c.old}",
+        "added": lambda c: c.old is None and f"{c.name} {c.new}",
+    }.items():
+        for file in dict.fromkeys(c.file for c in changes):
+            if texts := [line for c in changes if c.file == file and (line := text(c))]:
+                yield kind, f"{file}: {'; '.join(texts)}"
+
+
+def _table(title: str, changes: Sequence[DeckChange]) -> Table:
+    cells = {"File": lambda c: c.file, "Input": lambda c: c.name}
+    cells |= {"Before": lambda c: c.old, "After": lambda c: c.new}
+    return table_of("deck_changes", title, changes, cells)

@@ -1,0 +1,484 @@
+"""Records of OpenFAST for the load cases of a study."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.analysis.load_case import SAME_SPEED, LoadCase
+from fowtio.analysis.load_case_points import (
+    OperatingPoint,
+    OperatingPoints,
+    assemble_model,
+    named_case,
+)
+from fowtio.analysis.model import ALL_DOFS
+from fowtio.analysis.wind import shear_exponent, turbulence_intensity
+from fowtio.atomic import inside, move_file, program_log, work_folder, write_file
+from fowtio.errors import ModelError
+from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.turbine.elastodyn import ROTOR_FLAGS
+from fowtio.formats.openfast.discon import external_controllers
+from fowtio.formats.openfast.native import (
+    NativeLibrary,
+    is_library,
+    named_libraries,
+    require_permission,
+)
+from fowtio.openfast.controller import ControllerChoice, choose_controller, deck_library
+from fowtio.openfast.deck_values import deck_values
+from fowtio.openfast.input_files import MAIN, STEP, WIND, WIND_FIELD, WIND_LOG, Run, write_input
+from fowtio.openfast.missing import active_controls, missing_files, require_coefficients
+from fowtio.openfast.version5 import is_version_5, write_version_5
+from fowtio.parallel import claim_folder, workers
+from fowtio.progress import log
+from fowtio.study.building.model import build
+from fowtio.study.building.source import Source
+from fowtio.study.forms.writing import form_text
+from fowtio.study.references import Reference
+from fowtio.study.study_file import STUDY_FILE, Study
+from fowtio.validation.replay.transfer import slowest_period
+from model.dynamics.settings import Settings
+from model.environment.wind_grid import CLEARANCE
+from model.values import differences
+
+TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs
+TOLERANCE = 0.1  # of standard deviations, in the table of references
+MIN_PERIODS = 20.0  # of a resonance with 8 % damping give ten independent values of its σ
+_ENDED = "terminated normally"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Plan:
+    """What to run.
+
+    Attributes
+    ----------
+    states : sequence of str
+        Names of load cases; empty for all.
+    seeds : int
+        Runs of each load case.
+    first_seed : int
+        The seeds are consecutive numbers from this one.
+    clearance : float
+        Width of the wind field on each side of the rotor [m].
+    step : float
+        Output step [s].
+    duration, transient : float
+        Of a record [s]; the run has both.
+    library : Path or None
+        Library of the controller; by default the deck's, else that of the package rosco.
+    allow_deck_libraries : bool
+        Let OpenFAST load native libraries that the deck names.
+    as_is : bool
+        Leave a deck for an earlier version than OpenFAST 5 in its form.
+    """
+
+    states: Sequence[str] = ()
+    seeds: int = 1
+    first_seed: int = 1
+    clearance: float = CLEARANCE
+    step: float = STEP
+    duration: float = 3600.0
+    transient: float = 600.0
+    library: Path | None = None
+    allow_deck_libraries: bool = False
+    as_is: bool = False
+
+
+def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run, ...]]:
+    """Write the input files of all runs, each in its folder below `folder`.
+
+    Returns
+    -------
+    study : Study
+        With the load cases of the runs, and their records as its only references.
+    runs : tuple of Run
+
+    Raises
+    ------
+    ModelError
+        A load case cannot be run, the deck names a library that is not allowed, or the folder has
+        records of another input.
+    """
+    require_whole_deck(study)
+    model = build(study)
+    source = model.source
+    assert source is not None
+    assert source.deck is not None
+    cases = [named_case(source.load_cases, name) for name in plan.states] or source.load_cases
+    assembly = assemble_model(model, cases, source.study.settings)
+    if plan.duration >= TEST_RUN:
+        _note_short_records(assembly, cases, plan.seeds * plan.duration)
+    deck = source.deck
+    require_coefficients(deck)
+    if not plan.as_is:
+        deck = in_version_5(deck, folder, wind=any(case.wind_speed for case in cases))
+    runs = [
+        _write_run(
+            _planned(assembly, source, case, seed, plan), assembly, source, deck, folder, plan
+        )
+        for case in cases
+        for seed in range(plan.first_seed, plan.first_seed + plan.seeds)
+    ]
+    return _with_references(study, assembly, runs, folder, plan.transient), tuple(runs)
+
+
+def in_version_5(deck: Deck, folder: Path, *, wind: bool) -> Deck:
+    """Return a deck in the format of OpenFAST 5; an earlier one is converted below `folder`."""
+    if is_version_5(deck):
+        return deck
+    if deck.blades is None and wind:
+        raise ModelError(
+            f"{deck.path}: OpenFAST 5 needs the files of AeroDyn 15 for a load case with wind. "
+            "Run a deck with AeroDyn 14 in its own version, with --as-is and --program."
+        )
+    log.info("converting the deck to OpenFAST 5")
+    return read_deck(write_version_5(deck, work_folder(folder, "deck")))
+
+
+def _planned(
+    assembly: OperatingPoints, source: Source, case: LoadCase, seed: int, plan: Plan
+) -> Run:
+    """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
+    assert source.deck is not None
+    deck, own = source.deck, not source.study.states
+    has_wind = deck.aerodynamics and deck.blades is not None
+    has_wind &= deck.inflow is not None and (deck.inflow.kind != "steady" or deck.wind.speed != 0)
+    has_wind &= all(missing.name != "FileName_BTS" for missing in missing_files(deck))
+    return Run(
+        case=case,
+        seed=seed,
+        duration=plan.duration + plan.transient,
+        transient=plan.transient,
+        step=plan.step,
+        clearance=plan.clearance,
+        grid_points=assembly.settings.wind_grid,
+        switches=_rotor_switches(source.study, deck, assembly.point_of(case)),
+        shear=shear_exponent(case, deck.shear),
+        intensity=turbulence_intensity(case, assembly.model.options) if case.wind_speed else 0.0,
+        keeps_waves=deck.sea is not None
+        and case.current is None
+        and len(case.more_seas) == len(deck.sea.more_seas)
+        and not any(map(differences, case.seas, (deck.sea.sea, *deck.sea.more_seas))),
+        keeps_turbine=own and has_wind and not case.wind_speed,
+    )
+
+
+def _rotor_switches(
+    study: Study, deck: Deck, point: OperatingPoint
+) -> tuple[tuple[str, bool], ...]:
+    """Return the switches of ElastoDyn in which the DOFs of a study differ from the deck.
+
+    Linearisations can hold the flexibility of modes that are no degrees of freedom, so that only an
+    aeroelastic turbine switches any off.
+    """
+    if study.dofs in (None, ALL_DOFS):
+        return ()
+    given = {ROTOR_FLAGS[dof] for dof in deck.elastodyn.rotor_dofs}
+    free = {ROTOR_FLAGS[dof] for dof in point.system.dofs if dof in ROTOR_FLAGS}
+    changed = free - given if point.system.linear_turbine.condensed else free ^ given
+    return tuple((name, name in free) for name in sorted(changed))
+
+
+def _write_run(
+    run: Run, assembly: OperatingPoints, source: Source, deck: Deck, folder: Path, plan: Plan
+) -> Run:
+    """Write the input of a run, unless it has a record; return it with its deck and libraries."""
+    assert source.deck is not None
+    point, run_folder = assembly.point_of(run.case), work_folder(folder, run.name)
+    description, done = _description(run, source.deck), record(folder, run).exists()
+    if plan.library is not None and plan.library.is_file():
+        description += f"library {hashlib.sha256(plan.library.read_bytes()).hexdigest()}\n"
+    if done:
+        claim_folder(run_folder, "description.txt", description)
+    operating = run.keeps_turbine or point.controlled is not None
+    controller = _controller(source.deck, operating, plan, folder)
+    if not done or not (run_folder / MAIN).exists():
+        pitch = held_pitch(source.study, deck, run.case, point)
+        write_input(run, deck, point, pitch, run_folder, controller)
+        write_file(run_folder / "description.txt", description)
+    libraries = _libraries(run_folder, controller, done or plan.allow_deck_libraries)
+    return replace(run, deck=deck.path, libraries=libraries)
+
+
+def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> ControllerChoice | None:
+    """Return the library of a run; active structural control alone uses one only if it exists."""
+    if deck.servodyn is None:
+        return None
+    needed = operating and deck.servodyn.controller == "Bladed-style library"
+    if needed or (active_controls(deck) and (plan.library or deck_library(deck.servodyn))):
+        return choose_controller(
+            deck, deck.servodyn, plan.library, plan.allow_deck_libraries, folder
+        )
+    return None
+
+
+def _libraries(
+    run_folder: Path, controller: ControllerChoice | None, allowed: bool
+) -> tuple[NativeLibrary, ...]:
+    """Return the libraries that the written input names; all but the controller need consent."""
+    chosen = [controller.library] if controller else []
+    fields = [
+        file for file in run_folder.glob(WIND_FIELD) if not is_library(file)
+    ]  # slow to search
+    others = named_libraries(run_folder / MAIN, [*fields, *(c.path for c in chosen)])
+    if controller is not None and controller.parameters is not None:
+        known = {library.path.name for library in others}
+        others += [
+            e for e in external_controllers(controller.parameters) if e.path.name not in known
+        ]
+    require_permission(others, allowed)
+    return (*chosen, *others)
+
+
+def why_not_compared(runs: Sequence[Run], plan: Plan) -> str:
+    """Return why the records cannot be compared with the model; empty if they can."""
+    if plan.duration < TEST_RUN:
+        return f"Records shorter than {TEST_RUN:g} s are not compared with the model."
+    if any(run.keeps_turbine for run in runs):
+        return (
+            "The records are not compared with the model, which cannot represent the wind or the "
+            "controller of this deck. Define load cases in a study file to compare them."
+        )
+    return ""
+
+
+def record(folder: Path, run: Run) -> Path:
+    """Return the file of a run's record."""
+    return inside(folder, f"{run.name}.outb")
+
+
+def run_all(runs: Sequence[Run], folder: Path, program: Path, *, jobs: int = 2) -> None:
+    """Run OpenFAST for all runs that have no record yet.
+
+    Parameters
+    ----------
+    folder : Path
+        With their input files.
+    program : Path
+        OpenFAST, with TurbSim beside it.
+
+    Raises
+    ------
+    ModelError
+        With all runs that failed; the records of the others are kept.
+    """
+    missing = [run for run in runs if not record(folder, run).exists()]
+    message = "OpenFAST: %d of %d runs done; this takes minutes for each hour"
+    if missing:
+        with workers(jobs, threads=True) as on_workers:
+            found = on_workers(lambda run: _run(run, folder, program), missing, message=message)
+        if errors := [error for error in found if error]:
+            raise ModelError("\n".join(errors))
+
+
+def reference_table(study: Study, folder: Path) -> str:
+    """Return the table of references for a study file in a folder.
+
+    Parameters
+    ----------
+    study : Study
+        Of `write_runs`.
+    """
+    rows: list[dict[str, str | float]] = []
+    for r in study.references:
+        every = r.files[0].with_name(re.sub(r"_s\d+$", "_s*", r.files[0].stem)).resolve()
+        run_folder = Path(os.path.relpath(every, folder.resolve())).as_posix()
+        files = f"{run_folder}.outb"
+        rows.append(
+            {"state": r.state, "files": files, "discard": r.discard, "tolerance": r.tolerance}
+        )
+        if r.wind_fields:
+            rows[-1]["wind_fields"] = f"{run_folder}/{WIND_FIELD}"
+    lines = form_text(STUDY_FILE, "", {"references": rows}).split("\n")
+    return "\n".join([*lines[2:-2], ""])
+
+
+def require_whole_deck(study: Study) -> None:
+    """Raise an error unless the deck of a study describes its model without replaced parts."""
+    if not isinstance(study, Study):
+        raise ModelError(
+            "OpenFAST runs the files of a study, which do not contain changes made to a Model in"
+            " Python. Make the changes in the deck and pass fowtio.load(path)."
+        )
+    study.require_deck("running OpenFAST")
+    if study.parts.names:
+        raise ModelError(
+            f"{study.path}: OpenFAST would run the deck without the study's"
+            f" {', '.join(study.parts.names)}. Move these values into the deck."
+        )
+
+
+def find_program(program: str | Path | None) -> Path:
+    """Return the path of OpenFAST.
+
+    Parameters
+    ----------
+    program : str or Path, optional
+        Program, or folder with it; by default searched on PATH, then where `make openfast`
+        installs it.
+
+    Raises
+    ------
+    ModelError
+        It is not there.
+    """
+    if program is not None and Path(program).is_dir():
+        program = Path(program) / "openfast"
+    folders = [*os.get_exec_path(), str(Path(sys.prefix, "openfast", "bin"))]
+    found = shutil.which(str(program or "openfast"), path=os.pathsep.join(folders))
+    if found is None:
+        where = f"{program}: no such program" if program else "OpenFAST is not on PATH"
+        raise ModelError(
+            f"{where}. Run make openfast in the clone of fowtio, or name it with --program"
+        )
+    return Path(found).absolute()
+
+
+def _run(run: Run, folder: Path, program: Path) -> str | None:
+    """Run TurbSim and OpenFAST, and return what went wrong."""
+    run_folder = work_folder(folder, run.name)
+    steps = [(program, MAIN)]
+    if run.intensity and not _ended(run_folder / WIND_LOG):
+        steps.insert(0, (program.with_name(f"turbsim{program.suffix}"), WIND))
+    for tool, file in steps:
+        if error := run_program(tool, file, run_folder):
+            return f"{run.name}: {error}"
+    move_file(folder, Path(run.name, MAIN).with_suffix(".outb"), record(folder, run).name)
+    return None
+
+
+def run_program(tool: Path, file: str, folder: Path, remedy: str = "") -> str | None:
+    """Run OpenFAST or TurbSim in a folder, which receives its log; return what went wrong."""
+    output = folder / f"{tool.stem}.log"
+    try:
+        with program_log(folder, output.name) as stream:
+            subprocess.run(
+                [tool, file], cwd=folder, stdout=stream, stderr=subprocess.STDOUT, check=False
+            )
+    except OSError as error:
+        return f"{tool} does not start: {error}"
+    if _ended(output):
+        return None
+    text = output.read_text(encoding="utf-8", errors="replace")
+    return f"{tool.stem} failed, see {output}\n{_reason(text)}\n{remedy or _remedy(text)}"
+
+
+def _remedy(log: str) -> str:
+    """Return the remedy for the usual causes of a failed run."""
+    if "ROSCO:SetParameters" in log:
+        return (
+            "The controller's input file may belong to another version of ROSCO. It is converted "
+            "for ROSCO 2.10, which make openfast installs; name another version with --library."
+        )
+    if "Grid too small in Y" in " ".join(log.split()):
+        return "The rotor left the wind field sideways. Increase --clearance."
+    if re.search(r"OpenFAST-v?[1-4]\.", log):
+        return "OpenFAST before version 5 needs a deck of its own version and --as-is."
+    return "To run an earlier deck without conversion, give --as-is and --program."
+
+
+def _ended(log: Path) -> bool:
+    """Whether a program wrote that it came to its end."""
+    return log.exists() and _ENDED in log.read_text(encoding="utf-8", errors="replace")
+
+
+def _reason(log: str) -> str:
+    """Return the lines of a log that say why a program stopped."""
+    lines = [line.rstrip() for line in log.splitlines() if line.strip()]
+    ends = [k for k, line in enumerate(lines) if re.search("encountered an error|Aborting", line)]
+    last = ends[0] if ends else len(lines)
+    return "\n".join(lines[max(last - 6, 0) : last])
+
+
+def _note_short_records(
+    assembly: OperatingPoints, cases: Sequence[LoadCase], duration: float
+) -> None:
+    """Warn before the runs if their records are too short for the slowest motion."""
+    points = [assembly.point_of(case) for case in cases]
+    slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
+    if duration < MIN_PERIODS * slowest:
+        log.warning(
+            f"Records of {duration:.0f} s in total are too short for the statistics of the slowest"
+            f" motion, which need at least {MIN_PERIODS:.0f} of its periods,"
+            f" {np.ceil(MIN_PERIODS * slowest):.0f} s (--duration)."
+        )
+
+
+def _with_references(
+    study: Study, assembly: OperatingPoints, runs: Sequence[Run], folder: Path, transient: float
+) -> Study:
+    """Return a study with the records as references, by the tolerances that it gives already."""
+    given = {r.state: r for r in study.references}
+    of_case: dict[str, list[Run]] = {}
+    for run in runs:
+        of_case.setdefault(run.case.name, []).append(run)
+    references = []
+    for case, own in of_case.items():
+        files, fields = [record(folder, run) for run in own], _wind_fields(own, folder)
+        new = Reference(state=case, files=tuple(files), discard=transient, tolerance=TOLERANCE)
+        new = replace(new, wind_fields=fields)
+        if old := given.get(case):
+            new = replace(new, tolerances=old.tolerances, tolerance=old.tolerance)
+        references.append(new)
+    return replace(study, states=assembly.cases, references=tuple(references), decays=())
+
+
+def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:
+    """Return the wind fields of a turbine in operation, none when one is no longer there."""
+    fields = [folder / run.name / WIND_FIELD for run in runs]
+    there = [
+        f.exists() or not record(folder, r).exists() for f, r in zip(fields, runs, strict=True)
+    ]
+    turbulent = all(run.intensity and run.case.parked is None for run in runs)
+    return tuple(fields) if turbulent and all(there) else ()
+
+
+def deck_checksum(deck: Deck) -> str:
+    """Return a checksum of all values of a deck."""
+    contents = hashlib.sha256(" ".join(deck_values(deck.path)).encode())
+    for file in sorted(deck.files):
+        contents.update(file.read_bytes())
+    return contents.hexdigest()
+
+
+def _description(run: Run, deck: Deck) -> str:
+    """Return what a record depends on: the run and the contents of the deck."""
+    case = run.case
+    wind = (case.wind_speed, run.intensity, case.parked, case.current, case.wind_heading)
+    seas = "; ".join(repr(sea) for sea in case.seas)
+    options = "".join(f"{name} {free}\n" for name, free in run.switches)
+    if run.intensity and run.grid_points != Settings.wind_grid:
+        options += f"wind grid {run.grid_points}\n"
+    return (
+        f"sea {seas}\nwind {wind}\nseed {run.seed}\nduration {run.duration:g} s\n"
+        f"period {run.period:g} s\nstep {run.step:g} s\n"
+        f"shear {run.shear:g}\nyaw error {case.yaw_error:g}\ndeck {deck_checksum(deck)}\n{options}"
+    )
+
+
+def held_pitch(study: Study, deck: Deck, case: LoadCase, point: OperatingPoint) -> float:
+    """Return the blade pitch [rad] of a rotor without its controller."""
+    if case.parked is not None:
+        return case.parked.blade_pitch
+    if deck.condition.state == "fixed speed" and not (study.linearisations or study.rotor):
+        return deck.condition.held_pitch or 0.0
+    if case.wind_speed == 0 or point.controlled is not None:
+        return deck.elastodyn.blade_pitch
+    for entry in study.linearisations:
+        if abs(entry.wind_speed - case.wind_speed) < SAME_SPEED:
+            return read_deck(entry.deck or deck.path).elastodyn.blade_pitch
+    raise ModelError(
+        f"load case {case.name!r}: neither the deck nor a linearisation at {case.wind_speed:g} m/s"
+        " says how the rotor turns; name the controller in ServoDyn's file"
+    )

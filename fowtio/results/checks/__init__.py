@@ -1,0 +1,219 @@
+"""Plausibility checks of a study: after reading, after assembly and after solving.
+
+Each module holds the checks of one subject, with the source or reason of each threshold beside it.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from weakref import WeakKeyDictionary
+
+from fowtio.alerts import INFO, Alert, by_severity, require_plausible
+from fowtio.analysis.load_case import LoadCase, Operation
+from fowtio.analysis.load_case_points import OperatingPoints
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.results.checks import (
+    conditions,
+    equilibrium,
+    forces,
+    frequencies,
+    hull,
+    moorings,
+    results,
+    rotor,
+    site,
+    turbine,
+)
+from fowtio.results.checks.inputs import input_alerts
+from fowtio.results.checks.registry import run_checks
+from fowtio.results.checks.results import require_stable
+from fowtio.study.site import Site
+from model.dynamics.settings import Settings
+
+__all__ = [
+    "all_alerts",
+    "assembly_alerts",
+    "input_alerts",
+    "loads_alerts",
+    "model_alerts",
+    "point_alerts",
+    "require_stable",
+    "site_alerts",
+    "table_alerts",
+]
+SUBJECTS = (
+    turbine,
+    rotor,
+    hull,
+    moorings,
+    forces,
+    equilibrium,
+    conditions,
+    frequencies,
+    results,
+    site,
+)
+"""Modules whose import registers their checks."""
+_OF_MODELS: WeakKeyDictionary[Model, list[Alert]] = WeakKeyDictionary()  # a model cannot change
+
+
+def site_alerts(model: Model, site: Site) -> tuple[Alert, ...]:
+    """Return how the water depth and hub height of a site differ from those of a model.
+
+    Raises
+    ------
+    CheckError
+        The hull touches the seabed.
+    """
+    found = run_checks("site", (model, site), ())
+    require_plausible(found, path=site.path)
+    return tuple(found)
+
+
+def model_alerts(
+    model: Model, cases: Sequence[LoadCase], points: Iterable[OperatingPoint], settings: Settings
+) -> tuple[Alert, ...]:
+    """Return the alerts that are known before the load cases are solved, errors first."""
+    found = [*table_alerts(model, cases), *point_alerts(model, cases, points, settings)]
+    return tuple(by_severity([*found, *input_alerts(model, cases)]))
+
+
+def table_alerts(model: Model, cases: Sequence[LoadCase]) -> list[Alert]:
+    """Return the `model_alerts` about the model and the names of all load cases."""
+    if model not in _OF_MODELS:
+        alerts = run_checks("input", (model,), ())
+        if model.source and model.source.deck:
+            alerts += run_checks("hydrodyn", (model, model.source.deck.hydrodyn), ())
+        _OF_MODELS[model] = alerts
+    return _merged([*_OF_MODELS[model], *run_checks("cases", (model, cases), ())])
+
+
+def point_alerts(
+    model: Model,
+    cases: Sequence[LoadCase],
+    points: Iterable[OperatingPoint],
+    settings: Settings,
+    *,
+    lowest_wind: bool = True,
+) -> list[Alert]:
+    """Return the `model_alerts` about some load cases and their operating points.
+
+    `lowest_wind` says whether these include the lowest wind speed of all load cases.
+    """
+    distinct = sorted(dict.fromkeys(points), key=lambda point: point.wind_speed)
+    out = run_checks("settings", (settings, distinct), ())
+    if distinct and lowest_wind:
+        out += run_checks("lowest_wind", (model, distinct[0]), ())
+    names: dict[Operation, list[str]] = {}
+    for case in cases:
+        names.setdefault(case.operation, []).append(case.name)
+    for point in distinct:
+        out += run_checks("point", (model, point), names.get(point.operation, [point.label]))
+    for case in cases:
+        out += run_checks("case", (model, case), [case.name])
+        out += run_checks("case_settings", (model, case, settings), [case.name])
+    return [*_merged(out), *_notes(model, distinct)]
+
+
+def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:
+    """Return what is wrong or doubtful in the results of load cases.
+
+    Returns
+    -------
+    tuple of Alert
+        Errors first.
+    """
+    out: list[Alert] = []
+    for item in loads:
+        out += run_checks("loads", (model, item), [item.case.name])
+    return tuple(by_severity(_merged(out)))
+
+
+def assembly_alerts(assembly: OperatingPoints) -> tuple[Alert, ...]:
+    """Return the `model_alerts` of an assembly."""
+    return model_alerts(assembly.model, assembly.cases, assembly.points, assembly.settings)
+
+
+def all_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:
+    """Return the alerts of a model and of the results of its load cases, errors first.
+
+    Examples
+    --------
+    >>> model = fowtio.build("my_study/oc4.fowt")
+    >>> [alert.code for alert in fowtio.all_alerts(model, fowtio.solve(model))]
+    """
+    items = list(loads)
+    cases, points = [item.case for item in items], [item.point for item in items]
+    before = model_alerts(model, cases, points, items[0].settings if items else Settings())
+    return tuple(by_severity([*before, *loads_alerts(model, items)]))
+
+
+def _merged(alerts: Iterable[Alert]) -> list[Alert]:
+    """Return alerts of one text as one, with all its load cases."""
+    out: dict[tuple, list[str]] = {}
+    for a in alerts:
+        out.setdefault((a.severity, a.code, a.message, a.remedy), []).extend(a.states)
+    return [
+        Alert(severity=s, code=c, message=m, remedy=r, states=tuple(dict.fromkeys(cases)))
+        for (s, c, m, r), cases in out.items()
+    ]
+
+
+def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
+    """Return the assumptions that were made in reading and assembly."""
+    texts = [*(model.source.notes if model.source else ()), *(n for p in points for n in p.notes)]
+    texts += [f"second-order wave forces of {source}" for source in second_order_sources(model)]
+    notes = _folded(
+        [n if isinstance(n, Alert) else note("assumption", n) for n in dict.fromkeys(texts)]
+    )
+    if model.changes:
+        forces = f"forces ({', '.join(force.name for force in model.forces)})"
+        names = ", ".join(forces if name == "forces" else name for name in model.changes)
+        notes.insert(0, note("changed_model", f"The model differs from its files in {names}"))
+    if model.source and model.source.deck:
+        deck = model.source.deck
+        notes += [note("deck", str(text)) for text in deck.notes]
+    return notes
+
+
+def second_order_sources(model: Model) -> Iterator[str]:
+    """Yield a description of each source of second-order wave forces."""
+    if model.drift_members is not None:
+        mean = model.drift and f"the mean forces of {model.drift.source}"
+        yield f"the members of the hull, with {mean or 'waves scattered by columns'}"
+    elif model.drift is not None:
+        yield model.drift.source
+    if model.surface_drag is not None and model.options.drag_model == "third_order":
+        members = f"{len(model.surface_drag.members)} members, in waves of one direction"
+        yield f"drag between still water and the waves at {members}"
+    if model.sum_forces is not None:
+        yield model.sum_forces.source
+
+
+def _folded(notes: Sequence[Alert]) -> list[Alert]:
+    """Return notes `source: text` with equal texts as one that names the first source."""
+    sources: dict[Alert, list[str]] = {}
+    for alert in notes:
+        source, colon, text = alert.message.partition(": ")
+        sources.setdefault(replace(alert, message=text if colon else source), []).append(
+            source if colon else ""
+        )
+    out = []
+    for alert, (first, *more) in sources.items():
+        others = f" and {len(more)} more" if more else ""
+        out.append(
+            replace(alert, message=f"{first}{others}: {alert.message}" if first else alert.message)
+        )
+    return out
+
+
+def note(code: str, text: str) -> Alert:
+    """Return a text as a sentence in an alert that informs."""
+    if re.match(r"[a-z]+\b(?![./])", text):  # no file name
+        text = text[0].upper() + text[1:]
+    text += "" if text.endswith((".", "?")) else "."
+    return Alert(severity=INFO, code=code, message=text)

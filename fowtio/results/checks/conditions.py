@@ -1,0 +1,363 @@
+"""Checks of sea, wind, water, operation of the rotor, and options."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_table
+from fowtio.analysis.wind import shear_exponent
+from fowtio.results.checks.hull import basin_scale
+from fowtio.results.checks.registry import Finding, check
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.excitation import wave_headings
+from model.dynamics.settings import Settings
+from model.environment.current import current_velocity
+from model.environment.sea import breaking_height, directional_spectrum, wave_spectrum
+from model.hydro.coefficients import excitation_at, excitation_error, headings_cover
+from model.hydro.drag.elements import steady_drag
+from model.loads.statistics import CONSTANT_AMPLITUDE
+from model.turbine.aero.performance import RotorTable
+from model.turbine.control.schedule import RotorSchedule
+
+
+@check("input", "constants", WARNING, "Check density and gravity; OpenFAST's files are in SI.")
+def _constants(model: Model) -> Iterator[Finding]:
+    """Fresh water has 1000 kg/m³, the Dead Sea 1240; gravity at sea is 9.78 to 9.83 m/s²."""
+    if not 990 <= model.density <= 1050:
+        severity = WARNING if 500 <= model.density <= 2000 else ERROR  # another unit
+        yield severity, f"The water density is {model.density:g} kg/m³."
+    if not 9.7 <= model.gravity <= 9.9:
+        yield f"Gravity is {model.gravity:g} m/s²."
+    if (model.turbines or model.air_density) and not 1 <= model.air_density <= 1.4:
+        yield f"The air density is {model.air_density:g} kg/m³."
+
+
+@check("settings", "options", WARNING, "Check the options of the study.")
+def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
+    """Expected extremes need many waves; sea states are stationary for hours."""
+    if settings.tolerance > 0.05:
+        yield f"DragTol is {settings.tolerance:g}: the drag is not converged."
+    shortest = min((200 / point.system.hydro.frequency_scale for point in points), default=0.0)
+    if not min(shortest, 300) <= settings.duration <= 1e6:
+        yield f"Expected extremes are those of {settings.duration:g} s."
+
+
+@check("case", "duplicate_name", WARNING, "Rename the rows, or write +NAME for a simultaneous sea.")
+def _duplicate_name(model: Model, case: LoadCase) -> Iterator[Finding]:
+    if case.repeated_lines:
+        lines = ", ".join(map(str, (case.line, *case.repeated_lines)))
+        yield (
+            f"The rows in lines {lines} have the same name, {case.name!r}; they are analysed as one"
+            " load case with the sum of their wave spectra."
+        )
+
+
+@check("cases", "duplicate_name", WARNING, "Give each load case its own name.")
+def _shared_names(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
+    """Results are stored by name, also in files, whose names may ignore the case of letters."""
+    for name, count in Counter(case.name.lower() for case in dict.fromkeys(cases)).items():
+        if count > 1:
+            yield f"{count} load cases are named {name!r}."
+
+
+@check("cases", "current", WARNING, "For no current, write still under Current.")
+def _current_of_deck(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
+    """In a column of currents, 0 is easily taken for no current."""
+    without = sum(case.current is None for case in cases)
+    if model.current and not model.current.still and 0 < without < len(cases):
+        yield "Load cases whose Current is 0 or empty have the current of the deck."
+
+
+@check("input", "options", WARNING, "Check the options of the study.")
+def _options(model: Model) -> Iterator[Finding]:
+    if model.options.drag_model == "none" and (len(model.drag) or model.quadratic_damping.any()):
+        yield "The drag of the deck is omitted (DragModel none)."
+
+
+_SMALL_YAW_ERROR = np.radians(10.001)  # the scorecard compares these with OpenFAST
+
+
+@check("case", "inflow", WARNING, "Verify blade and tower loads with fowtio openfast.")
+def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Rotor tables and linearisations have no wind shear, and a yaw error to first order."""
+    if is_aeroelastic(model, case.operation):
+        return
+    table, shear = turbine_table(model, case.operation), shear_exponent(case, model.shear)
+    linearised = [point.shear for point in table.neighbours(case.wind_speed)] if table else 0.0
+    if shear and not np.allclose(linearised, shear, atol=0.005):
+        yield (
+            f"Wind shear (exponent {shear:g}, from Shear or PLexp) is not modelled with a rotor "
+            "table or linearisations. The mean tower moments are those of a uniform wind, or of "
+            "the wind in the linearisations."
+        )
+    if abs(case.yaw_error) > _SMALL_YAW_ERROR:
+        yield (
+            f"The yaw error of {np.degrees(case.yaw_error):g}° (YawError, or PropagationDir "
+            "and NacYaw or YawNeut of a deck) is large for a rotor table or linearisations, whose "
+            "loads are linear in the cross wind."
+        )
+
+
+@check("point", "inflow", WARNING, "Verify rotor speed and power with fowtio openfast.")
+def _large_yaw_error(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """At 25°, σ of the power is 5 % above that of OpenFAST (docs/validation/differential.md)."""
+    error = np.degrees(point.operation.yaw_error)
+    if point.controlled and point.system.linear_turbine.loads_blades and abs(error) > 20.01:
+        yield (
+            f"The yaw error is {error:g}° (YawError, or PropagationDir and NacYaw or YawNeut of a "
+            "deck). The controller is simulated with an aligned rotor in a wind that gives the "
+            "same mean torque, so the variation of the power can be wrong by more than 5 %."
+        )
+
+
+@check("case", "current", WARNING, "Add members with drag coefficients to the hull.")
+def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
+    profile, drag = case.current or model.current, model.drag
+    if profile is None or profile.still:
+        return
+    flow = current_velocity(replace(profile, depth=model.depth), drag.position[:, 2])
+    if not np.any(steady_drag(drag, flow)):
+        yield (
+            "The current exerts no force, because no member with drag is exposed to it. It acts"
+            " neither on the potential flow nor on AddBQuad or the mooring lines."
+        )
+
+
+@check("case", "tower_direction", WARNING, "Use both the fore-aft and the side-side tower modes.")
+def _tower_direction(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Tower modes that rotate with the wind are exact for an axisymmetric tower only.
+
+    They rotate in matrices of the turbine, and if a mode is free in one direction only.
+    """
+    tower, modes = model.tower, model.tower_modes
+    in_pairs = all((f"tower_fa{k}" in modes) == (f"tower_ss{k}" in modes) for k in (1, 2))
+    if in_pairs and is_aeroelastic(model, case.operation):
+        return
+    stiffness = tower.stiffness_tuner[::2] * [tower.stiffness_fa.mean(), tower.stiffness_ss.mean()]
+    paired = ("tower_fa1" in modes) == ("tower_ss1" in modes)
+    difference = np.ptp(stiffness) / stiffness.max() if paired else 1.0
+    if modes and difference * np.sin(case.operation.wind_heading) ** 2 > 0.05:
+        yield (
+            "The tower is not equally flexible in both directions (TwFADOF1, TwSSDOF1, TwFAStif, "
+            "TwSSStif). Its fore-aft mode follows the wind (WindDir, or PropagationDir and NacYaw),"
+            " whereas in OpenFAST it stays along x."
+        )
+
+
+@check("case", "current", WARNING, "Give the sea state that occurs within the current.")
+def _waves_on_current(model: Model, case: LoadCase) -> Iterator[Finding]:
+    unchanged = any(sea.kind != "still" and sea.on_current is None for sea in case.seas)
+    if model.doppler and (case.current or model.current) and unchanged:
+        yield (
+            "WvCrntMod shifts the wave kinematics, but the spectrum of a study is used as it is"
+            " given. OpenFAST removes blocked waves and, with WvCrntMod 2, scales the spectrum."
+        )
+
+
+@check("loads", "regular_wave", WARNING, "The amplitude in one regular wave is 1.414 σ.")
+def _regular_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    if not any(sea.regular for sea in item.case.seas):
+        return
+    found, text = item.statistics, "The sea consists of regular waves (WaveMod 1, 5 or 7)."
+    random = (found.nonlinearity > CONSTANT_AMPLITUDE) & (found.std > 0)
+    if item.rotor is not None or random.any():
+        yield (
+            f"{text} Means and standard deviations apply. Rotor channels and responses at several"
+            " frequencies have the extremes and DELs of random amplitudes, which are too large."
+        )
+    else:
+        yield INFO, f"{text} The statistics are those of a sinusoid; time histories are modulated."
+
+
+@check("case", "sea", WARNING, "Check Hs and Tp of the load case.")
+def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """The highest measured Hs is 19 m (WMO, 2013); seas break at 0.6 of the depth."""
+    scale = basin_scale(model)
+    for sea in case.seas:
+        height, period = sea.significant_height, sea.peak_period
+        if not height:
+            if sea.kind not in ("still", "table") and height is not None:
+                yield f"The sea of {case.name!r} has a height of zero."
+            continue
+        if height > 20 * scale:
+            severity = ERROR if height > 40 * scale else WARNING
+            yield (
+                severity,
+                f"The sea of {case.name!r} has Hs {height:g} m; measured are "
+                f"up to {19 * scale:.2g} m.",
+            )
+        if height > 0.6 * model.depth:
+            yield (f"The sea of {case.name!r} has Hs {height:g} m in {model.depth:g} m of water.")
+        if period is None:
+            continue
+        if height > (limit := scale * breaking_height(period / scale**0.5, model.gravity)):
+            yield (
+                f"The sea of {case.name!r}, Hs {height:g} m with Tp {period:g} s, is too steep:"
+                f" the limit is {limit:.3g} m."
+            )
+        if not 2 <= period / scale**0.5 <= 25:  # wind sea and swell, DNV-RP-C205
+            yield f"The sea of {case.name!r} has a peak period of {period:g} s."
+
+
+@check("case", "heading", WARNING, "Angles are in degrees in files and in radians in Python.")
+def _angles(model: Model, case: LoadCase) -> Iterator[Finding]:
+    angles = [("wave heading", sea.heading) for sea in case.seas]
+    angles += [("wind heading", case.wind_heading)]
+    if parked := case.parked:
+        angles += [("yaw error", parked.yaw_error), ("blade pitch", parked.blade_pitch)]
+    for name, angle in angles:
+        if abs(angle) > 2.01 * np.pi:
+            yield f"The {name} of {case.name!r} is {np.degrees(angle):g}°."
+
+
+@check("case", "heading", WARNING, "Compute the coefficients for this heading, or in steps of 10°.")
+def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """The spectrum is weighted as for a motion, which falls as ω⁻² above the peak.
+
+    Directional spreading averages the error out. Steps of 45° can hide a force from the estimate.
+    """
+    hydro = model.hydro
+    if hydro.heading is None or not np.any(hydro.excitation) or len(hydro.omega) < 2:
+        return
+    for sea in case.seas:
+        steps = np.mod(np.outer([1, -1], hydro.heading - sea.heading) + 1e-9, 2 * np.pi).min(axis=1)
+        if sea.kind == "still" or steps.min() < 1e-6 or not headings_cover(hydro, sea.heading):
+            continue
+        spectrum, gap = wave_spectrum(sea, hydro.omega), np.degrees(steps.sum())
+        motion = np.minimum(1.0, hydro.omega[spectrum.argmax()] / hydro.omega) ** 4
+        error = excitation_error(hydro, sea.heading, spectrum * motion * np.gradient(hydro.omega))
+        if gap > 44.9 or (error.max() > 0.05 and sea.spreading is None):
+            yield (
+                f"The excitation for {np.degrees(sea.heading):g}° in {case.name!r} is interpolated"
+                f" between headings {gap:.0f}° apart. The estimated error is"
+                f" {100 * error.max():.0f} % in {PLATFORM_DOFS[error.argmax()]!r};"
+                " it can be larger."
+            )
+
+
+@check("case", "heading", WARNING, "Compute the coefficients in steps of 10°.")
+def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """The deck's own load case is expected to give the results of OpenFAST."""
+    hydro, source = model.hydro, model.source
+    if source is None or source.study.states or hydro.heading is None or len(hydro.heading) < 2:
+        return
+    headings = wave_headings(case.seas)
+    if not (np.any(hydro.excitation) and len(headings) and headings_cover(hydro, headings).all()):
+        return
+    nodes = np.eye(len(hydro.heading))
+    weights = [np.interp(headings, hydro.heading, node, period=2 * np.pi) for node in nodes]
+    linear = np.einsum("hm,hnd->mnd", weights, excitation_at(hydro, hydro.omega, hydro.heading))
+    forces = np.array([excitation_at(hydro, hydro.omega, headings), linear])
+    variance = directional_spectrum(case.seas, hydro.omega, headings) * np.gradient(hydro.omega)
+    own, other = np.sqrt(np.einsum("mn,kmnd->kd", variance, np.abs(forces) ** 2))
+    floor = 0.3 * own.reshape(2, 3).max(axis=1).repeat(3) + 1e-300  # of forces and of moments
+    difference = np.abs(other - own) / np.maximum(own, floor)
+    if difference.max() > 0.05:
+        yield (
+            "The waves (WaveDir, WaveDirMod) lie between the headings of the coefficients. OpenFAST"
+            " interpolates linearly, which is less accurate: its wave load in"
+            f" {PLATFORM_DOFS[difference.argmax()]} differs by {100 * difference.max():.0f} %."
+        )
+
+
+@check("case", "drift_heading", WARNING, "Compute the second-order forces for this heading too.")
+def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Hulls of three or four columns have nearly the same mean drift from every side."""
+    if model.drift is None or model.drift_members is not None:
+        return
+    for sea in case.seas:
+        if sea.kind == "still" or model.drift.covers(sea.heading):
+            continue
+        yield (
+            f"There are no second-order wave forces for {np.degrees(sea.heading):g}° in"
+            f" {case.name!r}: those of the nearest heading are rotated."
+        )
+
+
+@check("case", "wind", WARNING, "Check WindSpeed and Turbulence of the load case.")
+def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Turbines stop at 25 to 30 m/s; offshore turbulence is 5 to 20 %, and more in slow wind.
+
+    The extreme turbulence model of IEC 61400-1 has up to 4 m/s at any wind below the rated one.
+    """
+    if case.wind_speed > 27 and case.parked is None:
+        yield f"The turbine of {case.name!r} operates at a wind speed of {case.wind_speed:g} m/s."
+    fraction = case.turbulence if isinstance(case.turbulence, float) else 0.0
+    if 0 < fraction < 0.02 or (fraction > 0.35 and fraction * case.wind_speed > 4):
+        unit = "; the value is read in per cent" if fraction < 0.02 else ""
+        yield f"The turbulence of {case.name!r} is {100 * fraction:.2g} %{unit}."
+
+
+@check("input", "operation", WARNING, "Check the rotor table and the values beside it.")
+def _operation(model: Model) -> Iterator[Finding]:
+    """Turbines have 200 to 600 W per square metre of the disk and blade tips at 60 to 110 m/s."""
+    controller, radius = model.controller, model.rotor.diameter / 2
+    if model.thrust_table is not None:
+        yield from _rotor_table(model.thrust_table)
+    if controller is None:
+        return
+    if (
+        isinstance(controller, RotorSchedule)
+        and abs(pitch := np.degrees(controller.fine_pitch or 0.0)) > 10
+    ):
+        yield f"The blade pitch below rated wind is {pitch:.3g}°."
+    rating = controller if isinstance(controller, RotorSchedule) else controller.torque
+    speed = np.sqrt(basin_scale(model))
+    if not 100 < (density := rating.rated_power / (np.pi * radius**2)) / speed**3 < 900:
+        yield (
+            f"The rated power is {rating.rated_power / 1000000.0:.4g} MW, {density:.3g} W per"
+            " square metre of swept area."
+        )
+    if not 40 < rating.rated_speed * radius / speed < 130:
+        yield f"The rated tip speed is {rating.rated_speed * radius:.3g} m/s."
+    if rating.minimum_speed > rating.rated_speed:
+        yield "The minimum rotor speed is above the rated speed."
+    for turbine in model.turbines:
+        if isinstance(turbine, ControlledTurbine) and turbine.table is not None:
+            yield from _rotor_table(turbine.table)
+
+
+@check("input", "operation", WARNING, "Add generator_azimuth to the degrees of freedom.")
+def _open_speed_loop(model: Model) -> Iterator[Finding]:
+    if not isinstance(model.controller, RotorSchedule):
+        return
+    names = ("torque_law", "loop_frequency", "loop_damping", "platform_feedback")
+    if any(getattr(model.controller, name) != getattr(RotorSchedule, name) for name in names):
+        yield "TorqueLaw, SpeedLoopFreq, SpeedLoopDamp and FloatGain have no effect at fixed speed."
+
+
+def _rotor_table(table: RotorTable) -> Iterator[str]:
+    """At its largest power a rotor has a Cp of 0.4 to 0.5 and a Ct of about 0.8."""
+    name, best = Path(table.source).name, int(np.argmax(table.power))
+    power, thrust = table.power.flat[best], table.thrust.flat[best]
+    if not 0.25 < power < 16 / 27:
+        yield f"The largest power coefficient in {name} is {power:.3g}."
+    if not 0.4 < thrust < 1.2:
+        yield f"The thrust coefficient at the largest power in {name} is {thrust:.3g}."
+    if (reach := float(np.degrees(np.ptp(table.pitch)))) < 5:
+        yield f"The blade pitch in {name} covers {reach:.2g}° only."
+
+
+@check("point", "data_range", WARNING, "Compute the coefficients for these frequencies too.")
+def _data_cover_resonances(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Beyond the data the added mass goes to its value at infinite frequency, if that is known."""
+    omega, known = model.hydro.omega, model.hydro.added_mass_infinite is not None
+    for name, w in zip(point.modes.names, point.modes.frequency, strict=True):
+        if name not in ("heave", "roll", "pitch"):
+            continue
+        if w > omega[-1] * (1.5 if known else 1.0) or w < 0.7 * omega[0]:
+            yield (
+                f"The natural frequency in {name}, {w:.3g} rad/s, lies outside the hydrodynamic "
+                f"data ({omega[0]:.3g} to {omega[-1]:.3g} rad/s)."
+            )

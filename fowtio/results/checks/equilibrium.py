@@ -1,0 +1,192 @@
+"""Checks of the mean position and of the natural modes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import numpy as np
+
+from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.report.quantities import dof_label
+from fowtio.results.checks.hull import basin_scale, draft
+from fowtio.results.checks.registry import Finding, check
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.equilibrium import static_terms
+from model.dynamics.modes import leading_dof
+from model.mooring.quasi_static import QuasiStaticMooring
+from model.turbine.control.response import THRUST
+from model.turbine.structure.kinematics import ROTOR_DOFS
+
+GROSS_IMBALANCE = 0.05  # of the buoyancy; the turbine is 4 to 15 % of a floater's weight
+
+
+@check("point", "balance", WARNING, "Check whether a mass is missing or counted twice.")
+def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Weight and moorings against the buoyancy at rest; 1 % is within what ballast adjusts."""
+    system, hydro = point.system, point.system.hydro
+    if "heave" not in system.dofs or "heave" in system.constrained or not hydro.volume:
+        return
+    # The platform is put at rest, because its mean heave includes the set-down by the moorings.
+    heave, offset = system.dofs.index("heave"), point.mean.offset.copy()
+    offset[system.platform] = 0.0
+    forces = [system.constant, *system.user_forces]
+    if system.mooring is not None:
+        forces.append(QuasiStaticMooring(system.mooring))
+    loads, stiffness = static_terms(forces, system.dofs, offset[None])
+    fraction = loads[:, 0, heave].sum() / (hydro.density * hydro.gravity * hydro.volume)
+    tendons = stiffness[0, heave, heave] > 2 * np.asarray(hydro.hydrostatic_stiffness)[2, 2]
+    allowance = 3 if tendons else 1  # tendons take up an imbalance with little motion
+    if abs(fraction) > 0.01 * allowance:
+        direction = "rises" if fraction > 0 else "sinks"
+        yield (
+            ERROR if abs(fraction) > GROSS_IMBALANCE * allowance else WARNING,
+            f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.0f} %,"
+            f" so the floater {direction}.",
+        )
+
+
+@check("point", "offset", WARNING, "Check masses, moorings and thrust; the model is linear.")
+def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Beyond a tenth of the draft the water-plane and the volume change, beyond 10° the axes."""
+    offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
+    where = point.label.lower()
+    tilt = np.degrees(np.hypot(offset.get("roll", 0.0), offset.get("pitch", 0.0)))
+    if tilt > 10:
+        severity = ERROR if tilt > 30 else WARNING
+        yield severity, f"The mean tilt is {tilt:.1f}° ({where})."
+    depth, keel = model.depth, draft(model)
+    heave = abs(offset.get("heave", 0.0))
+    if keel > 0 and heave > 0.1 * keel:
+        severity = ERROR if heave > 0.5 * keel else WARNING
+        yield (
+            severity,
+            (f"The mean heave is {offset['heave']:.2f} m with a draft of {keel:.3g} m ({where})."),
+        )
+    drift = np.hypot(offset.get("surge", 0.0), offset.get("sway", 0.0))
+    if drift > 0.2 * depth:
+        severity = ERROR if drift > depth else WARNING
+        yield (
+            severity,
+            (
+                f"The mean offset is {drift:.1f} m, {100 * drift / depth:.0f} % of the depth"
+                f" ({where})."
+            ),
+        )
+    if (turn := abs(np.degrees(offset.get("yaw", 0.0)))) > 10:
+        yield f"The mean yaw (PtfmYaw) is {turn:.1f}° ({where})."
+
+
+_PERIODS: dict[str, tuple[float, float]] = {
+    "surge": (20, 600),
+    "sway": (20, 600),
+    "heave": (1, 60),
+    "roll": (1, 100),
+    "pitch": (1, 100),
+    "yaw": (2, 600),
+}
+"""Natural periods [s] of floaters after DNV-RP-C205, table 7-1 (heave and tilt of tension-leg
+platforms below 5 s, heave up to 50 s, tilt up to 90 s), and of the reference floaters (surge 60 to
+285 s, yaw from 8 s).
+"""
+
+
+@check("point", "natural_period", WARNING, "Check masses, stiffness and moorings.")
+def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    where = point.label.lower()
+    for name, w in zip(point.modes.names, point.modes.frequency, strict=True):
+        low, high = _PERIODS.get(name, (0, np.inf))
+        if name == "tower_fa1":
+            low, high = 0.8, 10.0  # floating: 0.35 to 0.8 Hz for 5 to 22 MW
+        low, high = np.sqrt(basin_scale(model)) * np.array([low, high])
+        if not low < 2 * np.pi / w < high:
+            yield (
+                f"The natural period in {dof_label(name).lower()} is {2 * np.pi / w:.3g} s; "
+                f"floating turbines have {low:.3g} to {high:.3g} s ({where})."
+            )
+
+
+@check(
+    "lowest_wind",
+    "published_period",
+    WARNING,
+    "Check mass and stiffness of this mode, and its row in table NPub.",
+)
+def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """The reference studies are within 8 % of what is published, which holds without wind."""
+    if model.source is None or point.wind_speed > 0:
+        return
+    modes = point.modes
+    for name, period in model.source.study.published:
+        if name not in modes.names:
+            yield f"The published natural period in {name} matches no mode of the model."
+            continue
+        k = modes.names.index(name)
+        ours = 2 * np.pi / np.array([modes.frequency[k], modes.frequency_infinite[k]])
+        if np.abs(ours / period - 1).min() > 0.1:
+            yield (
+                f"The natural period in {name} is {ours[0]:.4g} s, the published one {period:g} s."
+            )
+
+
+@check(
+    "point", "damping", WARNING, "Drag adds damping: each load case is checked again with its own."
+)
+def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Drag can make up for a small negative damping; each load case is checked again."""
+    where = point.label.lower()
+    modes = point.modes
+    for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
+        if ratio < -0.001 and not is_rotor_mode(name):
+            severity = ERROR if ratio < -0.1 else WARNING if ratio < -0.03 else INFO
+            text = f"{dof_label(name)} has a damping of {100 * ratio:.1f} % without drag"
+            cause = "the mode is unstable"
+            if name == "roll" and point.wind_speed > 0:
+                cause = "the thrust, which rotates with the platform, destabilises it"
+            elif _thrust_drives(
+                point, omega
+            ):  # usual near rated wind, where drag holds the floater
+                severity, cause = INFO, "the controller destabilises it"
+            yield severity, f"{text}: {cause} ({where})."
+        elif ratio > 0.6 and name in PLATFORM_DOFS and (name != "yaw" or point.wind_speed == 0):
+            # a large rotor in wind damps the yaw of a slender hull as much
+            text = f"{dof_label(name)} has a damping of {100 * ratio:.0f} % without drag ({where})."
+            yield WARNING, text, "Check AddBLin in HydroDyn's file, linearisation and rotor table."
+
+
+def is_rotor_mode(name: str) -> bool:
+    """Return whether a mode belongs to blades, drivetrain or yaw bearing, which no drag damps."""
+    return leading_dof(name) in ROTOR_DOFS
+
+
+@check(
+    "point",
+    "edgewise",
+    WARNING,
+    "The loads omit this instability. Simulate the load case, with unsteady aerofoils.",
+)
+def _rotor_damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """The modes of a rotor that is not locked are averages, so each azimuth is checked as well."""
+    modes, turbine, where = point.modes, point.system.linear_turbine, point.label.lower()
+    ratios = np.where([is_rotor_mode(name) for name in modes.names], modes.damping_ratio, 0.0)
+    if ratios.min(initial=0.0) < -1e-4:
+        yield (
+            f"The mode '{dof_label(modes.names[ratios.argmin()])}' is unstable: its damping is "
+            f"{100 * ratios.min():.2g} % of critical ({where})."
+        )
+    elif blade := turbine.least_damped_blade:
+        azimuth, ratio = np.degrees(blade[0]), blade[1]
+        if ratio < 0:
+            yield (
+                f"A blade at an azimuth of {azimuth:.0f}° vibrates in stalled flow: its damping is "
+                f"{100 * ratio:.2g} % of critical ({where})."
+            )
+
+
+def _thrust_drives(point: OperatingPoint, omega: float) -> bool:
+    """Whether the closed-loop thrust grows as the hub moves downwind, at omega [rad/s]."""
+    if point.system.rotor is None:
+        return False
+    thrust = point.system.rotor.equations(np.array([omega]), ("surge",))[0]
+    return bool(thrust[0, THRUST, 0].imag > 0)

@@ -1,0 +1,125 @@
+"""Checks of a farm: those of each floater, those of the shared moorings, and what is left out."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from fowtio.alerts import INFO, WARNING, Alert, by_severity
+from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint
+from fowtio.analysis.farm.model import Farm
+from fowtio.analysis.load_case import LoadCase
+from fowtio.results.checks import loads_alerts, model_alerts, note
+from fowtio.results.checks.inputs import entry_alerts
+from fowtio.results.checks.registry import run_checks
+from fowtio.results.checks.results import SLACK_REMEDY, slack_lines
+from model.dynamics.settings import Settings
+
+_OF_MOORINGS = ("anchors", "mooring_depth", "constants", "fairleads", "line_properties")
+_AT_POINT = ("mooring_lines", "mooring_buoy", "line_current", "bathymetry")
+
+
+def farm_alerts(
+    farm: Farm, cases: Sequence[LoadCase], points: Sequence[FarmPoint], settings: Settings
+) -> tuple[Alert, ...]:
+    """Return the alerts of a farm at the operating points of load cases, errors first."""
+    found = {}
+    for k, floater in enumerate(farm.floaters):
+        own = [floater.own_case(case) for case in cases]
+        before = model_alerts(floater.model, own, [point.points[k] for point in points], settings)
+        found[floater.name] = [alert for alert in before if alert.code != "no_moorings"]
+    shared = [*_omissions(farm, cases, points), *_of_moorings(farm)]
+    for point in dict.fromkeys(points):
+        names = [case.name for case, own in zip(cases, points, strict=True) if own is point]
+        shared += _of_lines(farm, point, names)
+    return tuple(by_severity([*shared, *_named(found)]))
+
+
+def farm_loads_alerts(farm: Farm, loads: Sequence[FarmCaseResult]) -> list[Alert]:
+    """Return what is wrong or doubtful in the results of a farm."""
+    found = {
+        floater.name: loads_alerts(floater.model, [item.floaters[floater.name] for item in loads])
+        for floater in farm.floaters
+    }
+    slack = (
+        Alert(
+            severity=WARNING,
+            code="slack_line",
+            message=f"Shared moorings: {text}",
+            remedy=SLACK_REMEDY,
+            states=(item.case.name,),
+        )
+        for item in loads
+        if item.tensions is not None and farm.mooring is not None
+        for text in slack_lines(item.tensions, farm.mooring.line_names, item.case.name)
+    )
+    return [*slack, *_named(found)]
+
+
+def _named(alerts: Mapping[str, Iterable[Alert]]) -> Iterator[Alert]:
+    """Yield each alert once, with the names of its floaters unless it concerns all."""
+    floaters: dict[Alert, list[str]] = {}
+    for name, own in alerts.items():
+        for alert in own:
+            floaters.setdefault(alert, []).append(name)
+    for alert, names in floaters.items():
+        prefix = f"{', '.join(names)}: " if len(names) < len(alerts) else ""
+        yield replace(alert, message=prefix + alert.message)
+
+
+def _of_moorings(farm: Farm) -> Iterator[Alert]:
+    """Yield the notes of reading, and the checks of the shared moorings on the first hull."""
+    for text in farm.source.notes if farm.source else ():
+        yield text if isinstance(text, Alert) else note("assumption", text)
+    if farm.mooring is None:
+        return
+    carrier = replace(farm.floaters[0].model, mooring=farm.mooring)
+    for alert in run_checks("input", (carrier,), (), _OF_MOORINGS):
+        yield replace(alert, message=f"Shared moorings: {alert.message}")
+    parts = ["always", "mooring"]
+    if farm.mooring.dynamics:
+        parts.append("line dynamics")
+    yield from entry_alerts(farm.source.inputs if farm.source else (), dict.fromkeys(parts, ()))
+
+
+def _of_lines(farm: Farm, point: FarmPoint, cases: Sequence[str]) -> Iterator[Alert]:
+    """Yield the checks of the shared moorings in the equilibrium of named load cases."""
+    for group, state in zip(point.position.groups, point.position.states, strict=True):
+        model, own = farm.floaters[group.floaters[0]].model, point.points[group.floaters[0]]
+        system = replace(own.system, mooring=group.system)
+        carrier = replace(own, system=system, mean=replace(own.mean, mooring=state))
+        for alert in run_checks("point", (model, carrier), cases, _AT_POINT):
+            yield replace(alert, message=f"Shared moorings: {alert.message}")
+
+
+def _omissions(
+    farm: Farm, cases: Sequence[LoadCase], points: Sequence[FarmPoint]
+) -> Iterator[Alert]:
+    """Yield the interactions between floaters that are not modelled."""
+    if len(farm.floaters) < 2:
+        return
+    winds = [(case.name, f.own_case(case)) for case in cases for f in farm.floaters]
+    operating = [name for name, own in winds if own.wind_speed and own.parked is None]
+    yield Alert(
+        severity=WARNING if operating else INFO,
+        code="wakes",
+        message="Wakes are not modelled: each turbine has the wind that is given for it, and its"
+        " turbulence is independent of that at the others.",
+        remedy="Give turbines in a wake their wind speed and turbulence in table NWinds.",
+        states=tuple(dict.fromkeys(operating)),
+    )
+    yield Alert(
+        severity=INFO,
+        code="hydrodynamic_interaction",
+        message="The floaters do not interact hydrodynamically: each is in the undisturbed waves,"
+        " with the phase of its position. Their second-order wave forces are independent.",
+    )
+    groups = (group for point in points[:1] for group in point.position.groups)
+    for group in groups:
+        if len(group.floaters) > 1 and group.system.dynamics and group.system.dynamics.in_waves:
+            yield Alert(
+                severity=WARNING,
+                code="shared_line_waves",
+                message="The waves do not act on the lines between floaters, although the mooring"
+                " file asks for it (WaterKin). The effect grows as a line nears the surface.",
+            )

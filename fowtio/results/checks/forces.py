@@ -1,0 +1,94 @@
+"""Checks of the forces that a user adds to a model."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.alerts import ERROR, WARNING
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.results.checks.registry import Finding, check
+from fowtio.results.checks.results import DAMPING_MARGIN
+from model.dynamics.equilibrium import static_terms
+from model.dynamics.force import ConstantMatrices, LinearisedForce, overrides
+from model.system.assemble import natural_modes
+from model.turbine.control.response import ROTOR_SIGNALS
+from model.turbine.structure.tower import TOWER_MODES
+
+_TANGENT_RTOL = 0.1  # of the restoring force; it changes a natural period by 5 %
+_AT_REST = 1e-6  # m or rad; smaller standard deviations are rounding errors
+
+
+@check("point", "user_force", WARNING, "Check the dofs of the force and Model.dofs.")
+def _degrees_of_freedom(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    for force in model.forces:
+        free, subject = set(force.dofs) & set(point.system.dofs), f"The force {force.name!r}"
+        if not free:
+            yield f"{subject} has no effect: the model has locked {', '.join(force.dofs)}."
+        if free.intersection(ROTOR_SIGNALS):
+            yield f"{subject} acts on the rotor, but the closed-loop simulation omits it."
+        if free.intersection(TOWER_MODES):
+            yield (
+                WARNING,
+                f"{subject} acts on the tower. The motions include it; the tower loads do not.",
+                "Add its contribution to the tower loads, for example with Force.channels.",
+            )
+
+
+@check("loads", "unstable", ERROR, "Check the signs: positive terms oppose the motion.")
+def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """The modes of the operating point have only the initial coefficients of iterated forces."""
+    response, point, terms = item.response, item.point, item.response.linearised
+    iterated = [force.name for force in model.forces if force.name in response.convergence]
+    if not iterated:
+        return
+    converged = ConstantMatrices(  # includes drag and moorings
+        "iterated forces",
+        response.retained,
+        mass=terms.mass,
+        damping=terms.damping,
+        stiffness=terms.stiffness,
+    )
+    linear = (force for force in model.forces if force.name not in iterated)
+    system = replace(point.system, user_forces=(*linear, converged))
+    where = f"With {' and '.join(map(repr, iterated))} in {item.case.name!r}"
+    try:
+        modes = natural_modes(system, replace(point.mean, mooring=None))
+    except ValueError as error:
+        yield f"{where}, {error}."
+        return
+    before = dict(zip(point.modes.names, point.modes.damping_ratio, strict=True))
+    for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
+        if ratio < -DAMPING_MARGIN < before.get(name, 0.0):
+            yield f"{where}, {name} is unstable: its damping is {100 * ratio:.2g} % of critical."
+
+
+@check(
+    "loads",
+    "force_tangent",
+    WARNING,
+    "Check that static returns K = -df/dx, or linearise the force over the motion.",
+)
+def _force_tangent(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Each DOF is displaced by ±2σ, and the others by their conditional means."""
+    dofs, mean, response = item.point.system.dofs, item.point.mean, item.response
+    for force in model.forces:
+        if overrides(force, "linearise") or isinstance(force, LinearisedForce):
+            continue
+        std = np.sqrt(np.diag(response.covariance))
+        (at_rest,), (tangent,) = static_terms([force], dofs, mean.offset[None])
+        for k in np.flatnonzero(np.isin(dofs, force.dofs) & (std > _AT_REST)):
+            step = response.offset + np.outer([-2, 2], response.covariance[k] / std[k])
+            (exact,), _ = static_terms([force], dofs, mean.offset + step)
+            error = np.abs(exact - at_rest + step @ tangent.T)[:, k].max()
+            restoring = 2 * std[k] * abs(mean.stiffness[k, k])
+            if error > _TANGENT_RTOL * restoring:
+                yield (
+                    f"The force {force.name!r} differs from its tangent by {error:.3g} within two "
+                    f"standard deviations of {dofs[k]} in {item.case.name!r}; the total restoring "
+                    f"force is {restoring:.3g} (SI units)."
+                )

@@ -1,0 +1,216 @@
+"""Checks of the range and the resolution of the frequency grid."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import numpy as np
+
+from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.analysis.analyse import added_damping
+from fowtio.analysis.frequencies import ALERT_TOLERANCE, default_range, excited_spectra, resonances
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.report.quantities import compared_channels
+from fowtio.results.checks.hull import basin_scale
+from fowtio.results.checks.registry import Finding, check
+from fowtio.results.checks.results import DAMPING_MARGIN
+from model.dynamics.settings import Settings
+from model.environment.sea import SeaState, moments, wave_spectrum
+from model.frequencies import integration_weights
+from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
+from model.system.undamped import SEA_STATE
+
+_WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
+_SEA_STATE = 10_800.0  # s, duration at full scale
+_SENSITIVE = 0.15  # change of σ; half of it for parked and idling rotors, whose blades can stall
+_HIGHEST = 1000.0  # Hz, above the modes of any basin model
+_EXTEND = "Set FreqMin and FreqMax to DEFAULT, or extend FreqFile."
+
+
+def _frequency_range(settings: Settings) -> tuple[float, float]:
+    """Return the limits [Hz] that the settings impose on the frequency grid."""
+    if settings.frequencies:
+        return settings.frequencies[0], settings.frequencies[-1]
+    return settings.frequency_low or 0.0, settings.frequency_high or np.inf
+
+
+@check("settings", "frequency_grid", WARNING, _EXTEND)
+def _resonances_in_range(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
+    low, high = _frequency_range(settings)
+    if _HIGHEST < high < np.inf:
+        yield f"The frequency grid extends to {high:.3g} Hz, far beyond any response."
+    outside = {
+        name: f"{name} ({omega / 2 / np.pi:.3g} Hz)"
+        for point in points
+        for name, omega in resonances(point).items()
+        if not low < omega / 2 / np.pi < high
+    }
+    if outside:
+        yield (
+            f"The frequency range of {low:.3g} to {high:.3g} Hz excludes the response at these "
+            f"natural frequencies or rotor harmonics: {', '.join(outside.values())}."
+        )
+
+
+@check("loads", "frequency_grid", WARNING, _EXTEND)
+def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """The PSD is extrapolated to the default range, as a constant below and with ω⁻⁵ above."""
+    omega, outputs, (low, high) = item.omega, item.point.outputs, default_range(item.point)
+    widths = np.array([omega[0] - low, omega[-1] / 4 * (1 - (omega[-1] / high) ** 4)])
+    if np.all(widths < 1e-6 * low):
+        return
+    spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra)
+    omitted = spectra[:, [0, -1]] @ widths.clip(0.0)
+    fraction = np.nan_to_num(omitted / (omitted + moments(spectra, omega, 0)))
+    if fraction.max() > ALERT_TOLERANCE:
+        yield (
+            f"An estimated {100 * fraction.max():.0f} % of the variance of "
+            f"{outputs.names[fraction.argmax()]} in {item.case.name!r} lies outside the frequency "
+            f"range of {omega[0] / 2 / np.pi:.3g} to {omega[-1] / 2 / np.pi:.3g} Hz."
+        )
+
+
+@check(
+    "loads",
+    "unresolved_resonance",
+    WARNING,
+    "Increase NFreq or refine FreqFile. Give a motion without damping drag, AddBLin or AddBQuad.",
+)
+def _peaks_resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    found = [
+        f"{item.point.outputs.names[peak.channel]} at {peak.frequency / 2 / np.pi:.4g} Hz"
+        for peak in item.unresolved_peaks
+    ]
+    if found:
+        yield (
+            f"The frequency grid does not resolve the peak of {' and of '.join(found[:3])} in "
+            f"{item.case.name!r}. The statistics of all channels with this peak are unreliable."
+        )
+    if found and item.response.failure:
+        yield f"With that peak in {item.case.name!r}, {item.response.failure}."
+
+
+def _relevant_spectra(item: LoadCaseResult) -> np.ndarray:
+    """Return the PSDs (c, n) of the outputs, with zeros for those of negligible size."""
+    outputs = item.point.outputs
+    spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra)
+    std = item.statistics.select(outputs.names).std
+    relevant = np.isin(range(len(std)), compared_channels(outputs.names, outputs.units, std))
+    return spectra * relevant[:, None]
+
+
+@check("loads", "undamped", WARNING, "Add damping to this motion: AxCd, AddBLin or AddBQuad.")
+def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """A resonance of the half-width b builds up in the time 1/b, and its variance is π b S_max."""
+    omega, outputs = item.omega, item.point.outputs
+    width = 1 / (_SEA_STATE * np.sqrt(basin_scale(model)))
+    if np.diff(omega).min() > width:
+        return
+    spectra = _relevant_spectra(item)
+    centre = omega[spectra.argmax(axis=1)]
+    resonant = moments(spectra * (np.abs(omega - centre[:, None]) < 10 * width), omega, 0)
+    narrow = resonant < np.pi * width * spectra.max(axis=1)
+    fraction = np.where(narrow, resonant / moments(spectra, omega, 0), 0.0)
+    if fraction[k := fraction.argmax()] > 0.1:
+        yield (
+            f"An almost undamped resonance at {centre[k] / 2 / np.pi:.3g} Hz causes "
+            f"{100 * fraction[k]:.0f} % of the variance of {outputs.names[k]} in "
+            f"{item.case.name!r}. It builds up for longer than a sea state lasts."
+        )
+
+
+@check("loads", "undamped", WARNING, "Add damping to this motion: AddBLin or AddBQuad.")
+def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report the added damping where its resonance holds a noticeable part of the variance."""
+    if (damping := added_damping(model, item.point)) is None:
+        return
+    omega, outputs = item.omega, item.point.outputs
+    spectra = _relevant_spectra(item)
+    duration = SEA_STATE / model.hydro.frequency_scale
+    for dof in damping.dofs:
+        spectrum = spectra[outputs.names.index(MOTION_CHANNELS[dof][0])]
+        if np.pi / duration * spectrum.max() > ALERT_TOLERANCE * moments(spectrum, omega, 0):
+            yield (
+                f"The {dof} resonance is undamped in {item.case.name!r}, so its variance grows with"
+                f" time. The result is the mean over the first {duration / 3600:.2g} h."
+            )
+
+
+@check("loads", "light_damping", WARNING, "Simulate the load case with several seeds.")
+def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """The variance of a resonance is inversely proportional to its damping, which includes drag."""
+    modes, omega, outputs = item.point.modes, item.omega, item.point.outputs
+    spectra = _relevant_spectra(item)
+    variance, found = np.maximum(moments(spectra, omega, 0), 1e-300), []
+    for natural, ratio in zip(modes.frequency, modes.damping_ratio, strict=True):
+        resonant = spectra * (np.abs(omega - natural) < 0.1 * natural)
+        if not resonant.any():
+            continue
+        part = moments(resonant, omega, 0)
+        ratios = np.maximum(
+            part / np.maximum(np.pi * natural * resonant.max(axis=1), 1e-300), ratio
+        )
+        change = 1 - np.sqrt(1 - part / variance * DAMPING_MARGIN / (ratios + DAMPING_MARGIN))
+        found.append((change[k := change.argmax()], outputs.names[k], natural, ratios[k]))
+    change, name, natural, ratio = max(found, default=(0.0, "", 0.0, 0.0))
+    if change > _SENSITIVE / (2 if item.point.system.linear_turbine.stalls else 1):
+        yield (
+            f"The resonance at {natural / 2 / np.pi:.3g} Hz has a damping of {100 * ratio:.2g} % "
+            f"of critical in {item.case.name!r}. Another {100 * DAMPING_MARGIN:g} % would reduce σ "
+            f"of {name} by {100 * change:.0f} %, and the damping is not known more accurately."
+        )
+
+
+@check("loads", "sampling_error", INFO, "NRealisations sets the number of wind records.")
+def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """A channel that rarely leaves a limit of the controller has few events in the records."""
+    if item.rotor is not None and (error := item.rotor.std_error.max()) > ALERT_TOLERANCE / 2:
+        yield (
+            f"The standard deviation of {ROTOR_CHANNELS[item.rotor.std_error.argmax()]} in "
+            f"{item.case.name!r} has a standard error of {100 * error:.2g} % with "
+            f"{len(item.rotor.signals.probability)} wind records."
+        )
+
+
+def _variance(model: Model, sea: SeaState, low: float = 0.0, high: float = np.inf) -> float:
+    """Return the variance of the wave elevation [m²] between two frequencies [rad/s]."""
+    omega = _WAVE_FREQUENCIES / np.sqrt(basin_scale(model))
+    bands = wave_spectrum(sea, omega) * integration_weights(omega)
+    return float(bands[slice(*np.searchsorted(omega, (low, high)))].sum())
+
+
+@check("case_settings", "sea_spectrum", WARNING, "Extend the data, or FreqMin and FreqMax.")
+def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Finding]:
+    """A tenth of the energy above the data matters little; the excitation is small there."""
+    omega, grid = model.hydro.omega, 2 * np.pi * np.array(_frequency_range(settings))
+    ranges = (
+        ("grid of frequencies", grid[0], grid[1], 0.05),
+        ("hydrodynamic data", min(omega[0], 0.2 / np.sqrt(basin_scale(model))), omega[-1], 0.15),
+    )
+    for sea in case.seas:
+        if not (total := _variance(model, sea)) > 0:
+            continue
+        for name, low, high, limit in ranges:
+            outside = 1 - _variance(model, sea, low, high) / total
+            if outside > limit:
+                yield (
+                    ERROR if outside > 0.9 else WARNING,
+                    f"{100 * outside:.0f} % of the energy of the sea of {case.name!r} lies "
+                    f"outside the {name} ({low:.3g} to {high:.3g} rad/s).",
+                )
+
+
+@check("loads", "sea_spectrum", WARNING, "Increase NFreq, or add frequencies to FreqFile.")
+def _resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    case, grid = item.case, item.response.excitation.omega
+    for sea in case.seas:
+        exact = _variance(model, sea, grid[0], grid[-1])
+        fraction = wave_spectrum(sea, grid) @ integration_weights(grid) / exact
+        if sea.kind in ("jonswap", "pierson_moskowitz") and abs(fraction - 1) > 0.05:
+            yield (
+                f"The grid has too few frequencies for the sea of {case.name!r}: "
+                f"{100 * fraction:.0f} % of its energy."
+            )

@@ -1,0 +1,280 @@
+"""Checks of the hull: hydrodynamic coefficients, members, drag."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.analysis.model import Model
+from fowtio.analysis.validity import waterplane_area
+from fowtio.formats.deck.hydrodyn import HydroDyn
+from fowtio.formats.deck.morison import reversed_tapers
+from fowtio.results.checks.registry import Finding, check
+from model.conventions import PLATFORM_DOFS
+from model.hydro.checks import asymmetry, haskind_ratio, minimum_eigenvalue, surge_force_ratio
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.hydro.radiation import radiation_consistency
+from model.hydro.strip.shape import buoyancy
+
+SHORT_WAVES = 4.7  # of the frequency scale (3 rad/s for OC4); shorter waves do not load a floater
+
+
+@check("input", "draft_and_depth", ERROR, "Check the water depth and the members.")
+def _depth(model: Model) -> Iterator[Finding]:
+    if draft(model) >= model.depth:
+        yield f"The draft is {draft(model):.4g} m in {model.depth:g} m of water."
+
+
+@check("hydrodyn", "drag_coefficient", WARNING, "Check Cd and AxCd of the members, and AddBQuad.")
+def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
+    """Cylinders have 0.4 to 2; the heave plates of the OC4 hull have 9.6."""
+    members = hydrodyn.members
+    for name, values, maximum in (
+        ("A drag coefficient", np.ravel([m.drag for m in members.segments]), 5.0),
+        ("The drag coefficient of an end plate", np.ravel([j.drag for j in members.joints]), 20.0),
+    ):
+        if values.size and values.min() < 0:
+            yield ERROR, f"{name} is {values.min():g}, which adds energy."
+        if values.size and values.max() > maximum:
+            yield f"{name} is {values.max():g}."
+        if np.any((values > 0) & (values < 0.1)):
+            yield f"{name} is {values[values > 0].min():g}."
+
+
+@check("input", "drag_coefficient", WARNING, "Check AddBQuad.")
+def _quadratic_damping(model: Model) -> Iterator[Finding]:
+    hydro = model.hydro
+    quadratic = np.diag(model.quadratic_damping).reshape(-1, 6).sum(axis=0)
+    side = cube_side(hydro)  # that of the IEA 15 MW floater is 2 to 6 times this
+    cube = hydro.density / 2 * np.repeat([side**2, side**5], 3)
+    for name, own, usual in zip(PLATFORM_DOFS, quadratic, cube, strict=True):
+        if own > 100 * usual > 0:
+            yield (
+                f"Additional quadratic damping in {name} is {own:.3g}, {own / usual:.2g} times the"
+                " drag of a cube with the hull's volume."
+            )
+
+
+@check("hydrodyn", "tapered_member", WARNING, "Expect differences from OpenFAST 5.0.")
+def _tapered_members(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
+    """Two defects of HydroDyn that fowtio does not reproduce."""
+    members = hydrodyn.members
+    wet = (joint for joint in members.joints if joint.position[2] <= 0)
+    loaded = {m.name for j in wet for m, _ in j.ends if j.drag or not m.potential}
+    if names := ", ".join(name for name in reversed_tapers(hydrodyn.input) if name in loaded):
+        yield (
+            f"HydroDyn exchanges the sections MPropSetID1 and MPropSetID2 in the end loads of the"
+            f" tapered members {names}; fowtio does not. Exchange their ends in the member table."
+        )
+    filled = [t for f in hydrodyn.fillings for t in f.tanks if t.fraction_below(f.level)]
+    grown = [m for m in members.segments if m.growth.any() and not m.potential]
+    cones = {m.name: m for m in (*filled, *grown) if not m.sides and np.ptp(m.diameters)}
+    if cones:
+        yield (
+            "HydroDyn overestimates the moment of inertia of ballast (FillMList) and marine growth"
+            f" (MGThck) on the conical members {', '.join(cones)}; fowtio uses the exact value."
+        )
+
+
+def _in_waves(hydro: HydroCoefficients) -> HydroCoefficients:
+    """Return the radiation data without frequencies above those of waves.
+
+    Published data have irregular frequencies there, with large values of either sign.
+    """
+    inside = hydro.omega <= SHORT_WAVES * hydro.frequency_scale
+    if inside.sum() < 10:
+        return hydro
+    return replace(
+        hydro,
+        omega=hydro.omega[inside],
+        added_mass=hydro.added_mass[inside],
+        radiation_damping=hydro.radiation_damping[inside],
+        excitation=None if hydro.excitation is None else hydro.excitation[:, inside],
+    )
+
+
+@check(
+    "input",
+    "coefficient_repair",
+    WARNING,
+    "Recompute these frequencies, with a lid if they are irregular. "
+    "HydroRepair False keeps finite values as they are.",
+)
+def _repairs(model: Model) -> Iterator[Finding]:
+    for text, omega in model.hydro.notes:
+        if omega is not None:
+            in_waves = omega <= 4 * model.hydro.frequency_scale  # periods above 2.5 s for OC4
+            yield WARNING if in_waves else INFO, f"Hydrodynamic coefficients: {text}."
+
+
+@check("input", "coefficient_assumption", WARNING, "")
+def _assumptions(model: Model) -> Iterator[Finding]:
+    for text, omega in model.hydro.notes:
+        if omega is None:
+            yield f"Hydrodynamic coefficients: {text}."
+
+
+@check("input", "added_mass", WARNING, "Check the radiation data (.1) and their length scale.")
+def _added_mass(model: Model) -> Iterator[Finding]:
+    """Published WAMIT data are symmetric within 3 %; added mass can be locally negative."""
+    hydro = model.hydro
+    infinite = infinite_added_mass(hydro)
+    if (minimum := minimum_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:
+        yield (
+            f"The added mass is negative at some frequencies, by up to {-100 * minimum:.0f} % of"
+            " its largest value; usual causes are irregular frequencies and moonpools."
+        )
+    if (difference := asymmetry(hydro.added_mass)) > 0.05:
+        yield f"The added mass is not symmetric: values differ by {100 * difference:.0f} %."
+    if hydro.volume and hydro.volume > 0:
+        ratio = np.diag(infinite)[:3] / (hydro.density * hydro.volume)
+        if not (0.01 < ratio.max() < 10):  # spars 0.9, barges 3, heave plates 1.3
+            yield f"The largest added mass is {ratio.max():.3g} times the displaced mass."
+
+
+@check("input", "radiation_damping", WARNING, "Check the radiation data (.1).")
+def _radiation_damping(model: Model) -> Iterator[Finding]:
+    """Rounding and panels leave up to 1 % in published data."""
+    hydro = model.hydro
+    damping = hydro.radiation_damping
+    if not np.any(damping):
+        if hydro.members is None:
+            yield "The data have no radiation damping."
+        return
+    if (minimum := minimum_eigenvalue(damping)) < -0.03:
+        severity = ERROR if minimum < -0.3 else WARNING
+        yield (
+            severity,
+            "The radiation damping is negative at some frequencies, by up to "
+            f"{-100 * minimum:.0f} % of its largest value.",
+        )
+    if (difference := asymmetry(damping)) > 0.05:
+        yield f"The radiation damping is not symmetric: values differ by {100 * difference:.0f} %."
+
+
+@check(
+    "input",
+    "haskind",
+    WARNING,
+    "Check that the .1 and .3 files have the same hull and length scale.",
+)
+def _haskind(model: Model) -> Iterator[Finding]:
+    """Published data meet the relation within 20 %."""
+    hydro = model.hydro
+    ratio = haskind_ratio(hydro)
+    if ratio is None or not np.any(hydro.excitation):
+        return
+    bad = [k for k in range(5) if np.isfinite(ratio[k]) and not 0.8 < ratio[k] < 1.25]
+    if bad:
+        worst = max(bad, key=lambda k: abs(np.log(max(ratio[k], 1e-9))))
+        yield (
+            f"The excitation implies {ratio[worst]:.3g} times the radiation damping of the data in "
+            f"{PLATFORM_DOFS[worst]} (Haskind's relation)."
+        )
+
+
+@check(
+    "input", "kramers_kronig", WARNING, "Check that added mass and damping come from the same run."
+)
+def _causality(model: Model) -> Iterator[Finding]:
+    """Published data agree within 30 %, also where they end early."""
+    hydro = model.hydro
+    if not np.any(hydro.radiation_damping) or len(hydro.omega) < 10:
+        return
+    hydro = _in_waves(hydro)
+    found = radiation_consistency(hydro)
+    mean = np.mean(hydro.added_mass, axis=0)
+    change = np.sqrt(np.mean((hydro.added_mass - mean) ** 2, axis=0))
+    fraction = np.diag(found.spread / np.maximum(change, 1e-300))
+    bad = [k for k in range(5) if np.isfinite(found.misfit[k, k]) and fraction[k] > 0.5]
+    if bad:
+        worst = max(bad, key=lambda k: fraction[k])
+        yield (
+            f"Added mass and radiation damping in {PLATFORM_DOFS[worst]} are inconsistent:"
+            f" {100 * fraction[worst]:.0f} % of the variation of the added mass disagrees with the"
+            " damping (Kramers-Kronig relation)."
+        )
+
+
+@check("hydrodyn", "another_hull", WARNING, "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
+def _another_hull(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
+    """Members that pierce the water describe the hull: volume and water-plane must be theirs."""
+    hydro = model.hydro
+    members = hydrodyn.members
+    weight = hydro.density * hydro.gravity
+    plane, volume = waterplane_area(hydro), hydro.volume or 0.0
+    displaced, _, stiffness = buoyancy(members.segments, density=1.0, gravity=1.0)
+    area = stiffness[2, 2]
+    piercing = any(m.pierces for m in members.segments)
+    if piercing and hydrodyn.potential_flow and hydro.hydrostatic_stiffness is not None:
+        turning = (hydro.hydrostatic_stiffness / weight - stiffness)[[3, 4], [3, 4]]
+        if np.abs(turning).max() > 0.03 * volume * max(draft(model), basin_scale(model)):
+            yield (
+                "The hydrostatic stiffness in roll and pitch differs from that of the members by "
+                f"{np.abs(turning).max() * weight:.3g} N m/rad."
+            )
+        for name, ours, theirs, unit in (
+            ("displaced volume", displaced, volume, "m³"),
+            ("water-plane area", area, plane, "m²"),
+        ):
+            if (
+                theirs <= 0 or abs(ours / theirs - 1) > 0.1
+            ):  # braces in or out, panels: 1 % in reference decks
+                yield (
+                    f"The {name} of the coefficients is {theirs:.5g} {unit}, that of the members "
+                    f"{ours:.5g} {unit}."
+                )
+
+
+@check("input", "another_hull", WARNING, "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
+def _long_waves(model: Model) -> Iterator[Finding]:
+    """In long waves a hull moves with the water, so the forces follow from mass and stiffness."""
+    hydro = model.hydro
+    if hydro.excitation is None or hydro.members is not None or not np.any(hydro.excitation):
+        return
+    stiffness, deep = waterplane_area(hydro) * hydro.density * hydro.gravity, draft(model)
+    if hydro.omega[0] ** 2 / hydro.gravity * deep < 0.1 and stiffness > 0:  # as exp(-k draft)
+        force = float(np.median(np.abs(hydro.excitation[:, 0, 2])))
+        if not 0.7 < force / stiffness < 1.3:
+            yield (
+                f"In long waves the heave force is {force / 1e3:.4g} kN per metre, but the"
+                f" hydrostatic stiffness is {stiffness / 1e3:.4g} kN/m; they must be the same."
+            )
+    fraction = surge_force_ratio(hydro, deep)
+    if fraction is not None and not 0.5 < fraction.real < 1.5:  # reference hulls: 0.79 to 0.99
+        yield (
+            f"In long waves the horizontal force is {abs(fraction):.2g} times that on the displaced"
+            f" water and its added mass, {np.degrees(np.angle(fraction)):.0f}° out of phase;"
+            " headings, order of motions or the sign of the phases are wrong."
+        )
+
+
+def basin_scale(model: Model) -> float:
+    """Return the Froude scale of the plausibility limits: 1, or a basin model's size over OC4's.
+
+    Both hull and turbine must be small, so that a wrong unit in one of them is still reported.
+    """
+    hull, turbine = model.hydro.length_scale / 24.0, model.structure.hub_height / 90.0
+    return hull if max(hull, turbine) < 0.25 else 1.0
+
+
+def cube_side(hydro: HydroCoefficients) -> float:
+    """Return the side [m] of a cube with the displaced volume."""
+    return max(hydro.volume or 0.0, 0.0) ** (1 / 3)
+
+
+def member_draft(model: Model) -> float:
+    """Return the draft [m] of the drag elements and their members; zero without members."""
+    heights = [model.drag.position[:, 2]]
+    if model.source:
+        heights += [model.source.members.points[:, 2]]
+    return -float(np.concatenate(heights).min(initial=0))
+
+
+def draft(model: Model) -> float:
+    """Return the draft [m] of the members or, without them, of a hull with vertical walls."""
+    area = waterplane_area(model.hydro)
+    return member_draft(model) or ((model.hydro.volume or 0.0) / area if area > 0 else 0.0)

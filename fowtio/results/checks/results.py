@@ -1,0 +1,279 @@
+"""Checks of the responses to the load cases."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import numpy as np
+
+from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.report.quantities import dof_label, tension_channels
+from fowtio.results.checks.equilibrium import is_rotor_mode
+from fowtio.results.checks.hull import basin_scale, cube_side, draft
+from fowtio.results.checks.registry import Finding, check
+from model.conventions import PLATFORM_DOFS, dof_unit
+from model.environment.sea import moments
+from model.loads.channels import channel_transfer
+from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
+from model.loads.fatigue import stress_moments
+from model.loads.resultants import HEEL, OFFSET
+from model.loads.sections import relative_elevation
+from model.loads.statistics import Statistics
+from model.mooring.system import mooring_state
+from model.system.closed_loop import PASS_TOLERANCE
+from model.system.limit_cycle import drag_damping_ratio, limit_amplitude
+from model.system.response import Response
+
+DAMPING_MARGIN = 0.003
+"""Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
+pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better.
+"""
+SLACK_REMEDY = "Slack lines cause snap loads. Simulate the load case in the time domain."
+_STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
+_CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to drag surely reaches
+
+
+@check("loads", "unstable", ERROR, "Check the damping.")
+def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Drag limits an unstable motion; a small limit cycle is negligible in waves."""
+    system, modes = item.point.system, item.point.modes
+    for name, ratio, text in _unstable_modes(item.point, item.response, item.case.name):
+        if is_rotor_mode(name):  # reported for the operating point
+            continue
+        remedy = _more_damping(item.point, name)
+        amplitude = limit_amplitude(system, modes, modes.names.index(name))
+        turns = dof_unit(name) == "rad"
+        if amplitude < (np.radians(2) if turns else 0.1 * cube_side(model.hydro)):
+            size = f"{np.degrees(amplitude):.2g}°" if turns else f"{amplitude:.2g} m"
+            text = f"{text} Drag limits its amplitude to {size}."
+            if ratio > -DAMPING_MARGIN:
+                yield INFO, text, "This is within the accuracy of the aerodynamic damping."
+            else:
+                yield WARNING, text, remedy
+        else:
+            yield ERROR, text, remedy
+
+
+def _more_damping(point: OperatingPoint, mode: str) -> str:
+    """Return the remedy for a mode with negative damping.
+
+    Thrust turns with the platform's yaw and then pushes sideways, which drives roll where yaw is
+    soft.
+    """
+    if mode == "roll" and point.wind_speed > 0:
+        return (
+            "The thrust rotates with the platform and destabilises roll. Increase the yaw"
+            " stiffness of the moorings (delta of a hull file or AddCLin), or"
+            " add damping (AddBLin)."
+        )
+    if point.controlled is not None:
+        cause = "gains and floating feedback of the controller"
+    elif point.subtracted_parts:
+        cause = "the linearisation"
+    else:
+        cause = "the rotor table, if there is wind"
+    return f"Check the drag and damping of the hull (members, AddBQuad, AddBLin), and {cause}."
+
+
+def require_stable(point: OperatingPoint, response: Response, case_name: str) -> None:
+    """Raise CheckError if a mode has negative damping, including the drag of a load case."""
+    require_plausible(
+        Alert(
+            severity=ERROR,
+            code="unstable",
+            message=text,
+            remedy=_more_damping(point, name),
+            states=(case_name,),
+        )
+        for name, _, text in _unstable_modes(point, response, case_name)
+    )
+
+
+def _unstable_modes(
+    point: OperatingPoint, response: Response, case_name: str
+) -> Iterator[tuple[str, float, str]]:
+    """Yield name, damping ratio and a sentence for each unstable mode, with a load case's drag."""
+    ratios = point.modes.damping_ratio
+    doubtful = np.flatnonzero(ratios < -1e-4).tolist()  # drag only dissipates energy
+    damping = response.drag_damping
+    added = [drag_damping_ratio(point.system, point.modes, k, damping) for k in doubtful]
+    if np.all(ratios[doubtful] + _CERTAIN_DRAG * np.array(added) > 0):
+        return
+    modes = point.modes_with_drag(response)
+    drag = "drag included" if _has_drag(point) else "and the hull has no drag"
+    for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
+        if ratio < -1e-4:
+            text = f"{dof_label(name)} is unstable in {case_name!r}"
+            yield (name, ratio, f"{text}: its damping is {100 * ratio:.2g} % of critical, {drag}.")
+
+
+def _has_drag(point: OperatingPoint) -> bool:
+    return bool(len(point.system.drag) or np.any(point.system.quadratic_damping))
+
+
+@check("loads", "rotor_convergence", WARNING, "Check the controller gains; compare with OpenFAST.")
+def _rotor_convergence(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """The passes do not converge if the controller drives a strong limit cycle."""
+    if item.rotor is not None and not item.rotor.residual < PASS_TOLERANCE:
+        yield (
+            f"The force 'rotor' did not converge in {item.rotor.passes} passes of the closed-loop "
+            f"simulation of {item.case.name!r}: its residual is {item.rotor.residual:.2g}, and the "
+            f"tolerance is {PASS_TOLERANCE:g}. The fore-aft responses are uncertain."
+        )
+
+
+_SHUTDOWN = 1.2
+"""Of the rated speed, as SD_MaxGenSpd in ROSCO's file of the MHK RM1 turbine."""
+
+
+@check("loads", "overspeed", WARNING, "Check gains and floating feedback of the controller.")
+def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """A shutdown changes the loads, and is not modelled."""
+    if item.rotor is None or item.point.controlled is None:
+        return
+    servodyn = model.source.deck.servodyn if model.source and model.source.deck else None
+    own = servodyn.discon if servodyn else None
+    rated = item.point.controlled.rotor.controller.torque.rated_speed
+    limit = (own and own.shutdown_speed) or _SHUTDOWN * rated
+    highest = float(item.statistics.maximum[item.statistics.index("RotSpeed")])
+    if highest > limit:
+        rpm = 30 / np.pi
+        yield (
+            f"The rotor is expected to reach {highest * rpm:.3g} rpm in {item.case.name!r},"
+            f" {highest / rated:.2f} times its rated speed. Turbines shut down at about"
+            f" {limit * rpm:.3g} rpm, but a shutdown is not modelled."
+        )
+
+
+@check("loads", "undamped", WARNING, "Add drag: members with Cd, or AddBQuad.")
+def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Without drag a resonance has radiation damping alone, which is near zero for slow motions."""
+    if _has_drag(item.point) and model.options.drag_model != "none":
+        return
+    modes, omega = item.point.modes, item.response.excitation.omega
+    ringing = []
+    for name, w, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
+        light = -DAMPING_MARGIN < ratio <= 0.02  # a lower damping is reported as unstable
+        if (channel := _MOTIONS.get(name)) not in item.statistics.names or not light:
+            continue
+        k = item.statistics.names.index(channel)
+        near = np.where(np.abs(np.log(omega / w)) < 0.2, item.spectra[:, k], 0)
+        seen = item.statistics.std[k] > (
+            0.5 * basin_scale(model) if name in PLATFORM_DOFS[:3] else np.radians(1)
+        )
+        if seen and moments(near, omega, 0) > 0.5 * item.statistics.std[k] ** 2:
+            ringing.append(f"{name} ({100 * ratio:.2g} %)")
+    if ringing:
+        yield (
+            f"There is no drag, and an almost undamped resonance dominates {', '.join(ringing)} in"
+            f" {item.case.name!r}."
+        )
+
+
+_MOTIONS = {
+    "surge": "PtfmSurge",
+    "sway": "PtfmSway",
+    "heave": "PtfmHeave",
+    "roll": "PtfmRoll",
+    "pitch": "PtfmPitch",
+    "yaw": "PtfmYaw",
+}
+
+
+@check(
+    "loads",
+    "large_motion",
+    WARNING,
+    "The model is linear. Simulate this load case in the time domain.",
+)
+def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Beyond 15° the restoring moment of usual hulls is nonlinear; beyond 60° they capsize."""
+    largest, case_name = item.largest, item.case.name
+    for label, channel in (("heel", HEEL), ("yaw", "PtfmYaw")):
+        angle = np.degrees(largest.get(channel, 0.0))
+        if angle > 15:
+            severity = ERROR if angle > 60 else WARNING
+            yield severity, f"The expected maximum {label} in {case_name!r} is {angle:.0f}°."
+    depth = model.depth
+    if (offset := largest.get(OFFSET, 0.0)) > 0.25 * depth:
+        text = f"The expected maximum offset in {case_name!r} is {offset:.0f} m"
+        yield ERROR if offset > depth else WARNING, f"{text} in {depth:g} m of water."
+    size = max(draft(model), cube_side(model.hydro))
+    if (way := largest.get("PtfmHeave", 0.0)) > size:
+        yield (
+            ERROR,
+            f"The expected maximum heave in {case_name!r} is {way:.0f} m, more than the hull.",
+        )
+
+
+@check("loads", "air_gap", WARNING, "Raise the tower base, or leave the load case out.")
+def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Crest against the tower base and trough against the keel, both in the moving hull's axes."""
+    response, dofs = item.response, item.response.dofs
+    if "heave" not in dofs:
+        return
+    excitation = response.excitation
+    at_tower = relative_elevation(item.point.system, item.point.mean, model.reference_point[None])
+    transfer = channel_transfer(at_tower, response)[0, : len(excitation.heading)]
+    gap = np.abs(transfer) ** 2 * excitation.wave_spectrum
+    m0, _, m2, _ = stress_moments(gap.sum(axis=0), excitation.omega)
+    crest = float(np.sqrt(m0) * peak_factor(upcrossing_rate(m0, m2), item.settings.duration))
+    mean = -float(at_tower.mean[0])
+    height, keel = (model.tower.base_height + mean, draft(model) - mean)
+    case_name = item.case.name
+    if crest > height > basin_scale(model):  # a lower base stands for the whole platform
+        text = f"A crest of {crest:.1f} m reaches the tower base"
+        yield f"{text}, {height:.1f} m above still water, in {case_name!r}."
+    if 0 < keel < crest:
+        yield f"The keel, {keel:.1f} m deep, leaves the water in {case_name!r}."
+
+
+@check("loads", "slack_line", WARNING, SLACK_REMEDY)
+def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    if model.mooring is not None:
+        yield from slack_lines(item.statistics, model.mooring.line_names, item.case.name)
+
+
+def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Iterator[str]:
+    """Yield the line most likely to go slack; one load case in twenty is worth a simulation."""
+    lines = tension_channels(s.names)
+    mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
+    if not np.any(std > 0):
+        return
+    deepest = gaussian_amplitude(np.maximum(mean, 0.0), std, s.nonlinearity[lines])
+    chance = exceedance(deepest, 0.0, std, 1 / np.where(std > 0, period, np.inf), s.duration)
+    worst = int(np.argmax(chance))
+    if chance[worst] > 0.05:
+        yield (
+            f"Line {line_names[worst]} goes slack in {case_name!r} with a probability of "
+            f"{100 * chance[worst]:.0f} % in {s.duration:g} s."
+        )
+
+
+@check(
+    "loads", "stiffening", WARNING, "Simulate the load case in the time domain (fowtio openfast)."
+)
+def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """A linear model gives the floater one natural period, whatever its offset.
+
+    The DTU 10 MW turbine of the validation has moorings that are three times as stiff one standard
+    deviation downwind as one upwind: surge and the upwind tension are 7 % larger than in OpenFAST.
+    """
+    mooring, restoring = item.point.system.mooring, item.response.restoring
+    if mooring is None or restoring is None:
+        return
+    variances, axes = np.linalg.eigh(restoring.covariance[:2, :2])  # of the horizontal motion
+    stds, axes = np.sqrt(np.abs(variances)), axes.T @ np.eye(2, len(restoring.mean))
+    offsets = (stds[:, None] * axes)[:, None] * [[-1], [1]]
+    sides = mooring_state(mooring, restoring.mean + offsets).stiffness
+    for std, axis, stiffness in zip(stds, axes, sides, strict=True):
+        low, high = sorted(stiffness @ axis @ axis)
+        if high > _STIFFENING * low:
+            yield (
+                f"Within one standard deviation of the offset in {item.case.name!r}, {std:.1f} m, "
+                f"the mooring stiffness grows from {low / 1e3:.0f} to {high / 1e3:.0f} kN/m: "
+                "offset and tensions are less certain than in other load cases."
+            )

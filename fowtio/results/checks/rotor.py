@@ -1,0 +1,70 @@
+"""Checks of the conditions in which the linear aerodynamics of the rotor apply."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from fowtio.alerts import INFO, WARNING
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.turbine.selection import turbine_model
+from fowtio.analysis.turbine.tabulated import TabulatedTurbine
+from fowtio.results.checks.registry import Finding, check
+
+_SIMULATE = "Simulate the load case in the time domain (fowtio openfast)."
+TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
+
+
+@check("point", "rotor_geometry", WARNING, "Check BlSpn in AeroDyn's blade file, and TipRad.")
+def _blade_length(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """The aerodynamic blades of the public decks end within 0.3 % of the structural ones."""
+    if model.aerodynamics is None or not point.wind_speed:
+        return
+    aerodynamic, structural = model.aerodynamics.blade.radius[-1], model.rotor.node_radius[-1]
+    if abs(aerodynamic / structural - 1) > 0.02:
+        yield (
+            f"The blade ends {aerodynamic:.4g} m from the rotor apex in AeroDyn, but "
+            f"{structural:.4g} m in ElastoDyn."
+        )
+
+
+@check(
+    "point",
+    "open_loop",
+    WARNING,
+    "For a closed loop, linearise with a free generator and name the controller (ControllerFile).",
+)
+def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """In turbulence, a controller changes the variation of the thrust by tens of per cent."""
+    if not isinstance(turbine_model(model, point.operation), TabulatedTurbine):
+        return
+    held = "Rotor speed and blade pitch are held at the values of the turbine's matrices"
+    if point.wind is not None and point.turbine.rotor_speed:
+        yield (
+            f"{held}. In turbulent wind, a controller changes the variation of thrust, surge, "
+            "pitch and tower moments by tens of per cent."
+        )
+    elif point.turbine.rotor_speed:
+        yield INFO, f"{held}.", ""
+
+
+@check("point", "turbulent_wake", WARNING, _SIMULATE)
+def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Beyond this induction the thrust follows an empirical relation, on which codes differ."""
+    if (induction := point.system.linear_turbine.lull_induction) > TURBULENT_WAKE:
+        yield (
+            f"The axial induction reaches {induction:.2f} in the lulls of the wind "
+            f"({point.label.lower()}), so the rotor enters the turbulent wake state. The mean "
+            "power and the damping of the blade modes are less certain than in other load cases."
+        )
+
+
+@check("point", "idling_at_rest", WARNING, "Add a load case with Turbine parked and no Azimuth.")
+def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """A rotor stops where its torque changes sign; the model averages over a revolution."""
+    if point.system.linear_turbine.may_stop:
+        yield (
+            f"The torque of the idling rotor changes sign with the azimuth ({point.label.lower()}),"
+            " so the rotor can come to rest at one azimuth. The results are averaged over all "
+            "azimuths; the mean loads and the fatigue of a single blade differ at rest."
+        )

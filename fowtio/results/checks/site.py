@@ -1,0 +1,41 @@
+"""Checks of the consistency between a site and a deck."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.analysis.model import Model
+from fowtio.results.checks.hull import draft
+from fowtio.results.checks.registry import Finding, check
+from fowtio.study.site import Site
+
+_DEEPER = 0.1  # fraction of the depth that changes the length and pretension of mooring lines
+
+
+@check(
+    "site",
+    "site_depth",
+    WARNING,
+    "Use a deck with moorings for this depth, or correct WaterDepth in the site file.",
+)
+def _site_depth(model: Model, site: Site) -> Iterator[Finding]:
+    keel = draft(model)
+    if keel >= site.depth:
+        yield (ERROR, f"The draft is {keel:.4g} m; {site.path.name} has {site.depth:g} m of water.")
+    elif abs(site.depth / model.depth - 1) > _DEEPER:
+        yield (
+            f"{site.path.name} has {site.depth:g} m of water, the deck {model.depth:g} m. Moorings"
+            " and waves are those of the deck's depth."
+        )
+
+
+@check("site", "site_hub", INFO, "")
+def _site_hub(model: Model, site: Site) -> Iterator[Finding]:
+    """A hundredth of the height changes the wind by 0.1 %."""
+    height = model.structure.hub_height
+    if abs(height / site.hub_height - 1) > 0.01:
+        yield (
+            f"The wind of the site is that at the hub of the deck, {height:.4g} m above still"
+            f" water; HubHeight of the site file is {site.hub_height:g} m."
+        )

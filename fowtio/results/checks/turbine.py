@@ -1,0 +1,161 @@
+"""Checks of the turbine and of the platform's mass."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import numpy as np
+
+from fowtio.alerts import WARNING
+from fowtio.analysis.model import Model
+from fowtio.results.checks.hull import basin_scale, cube_side, draft
+from fowtio.results.checks.registry import Finding, check
+from model.turbine.structure.turbine import Rotor, TurbineStructure
+
+
+@check("input", "gyration", WARNING, "Check PtfmRIner, PtfmPIner and PtfmYIner.")
+def _gyration(model: Model) -> Iterator[Finding]:
+    """No rigid body has an inertia above the sum of the other two.
+
+    Reference floaters have radii of 0.3 to 1.9 (yaw from 0.2) times the cube root of the volume.
+    """
+    platform, volume = model.platform, model.hydro.volume
+    values = np.linalg.eigvalsh(platform.inertia)
+    if values[2] > 1.05 * (values[0] + values[1]):
+        yield (
+            f"The platform's largest moment of inertia, {values[2]:.4g} kg m², exceeds the sum of"
+            " the other two, which is physically impossible."
+        )
+    if not volume:
+        return
+    radii = np.sqrt(np.diag(platform.inertia) / platform.mass)
+    for name, radius, minimum in zip(("roll", "pitch", "yaw"), radii, (0.2, 0.2, 0.1), strict=True):
+        if not minimum < radius / volume ** (1 / 3) < 2.5:
+            yield (
+                f"The platform's radius of gyration in {name} is {radius:.3g} m; its displacement "
+                f"is that of a cube of {volume ** (1 / 3):.3g} m."
+            )
+
+
+@check("input", "centre_of_mass", WARNING, "Check PtfmCMxt, PtfmCMyt and PtfmCMzt.")
+def _centre_of_mass(model: Model) -> Iterator[Finding]:
+    """The platform's mass is between its keel and the tower base."""
+    x, y, z = model.platform.centre
+    keel, top = -draft(model), max(model.tower.base_height, 0.0)
+    if keel < 0 and not 1.1 * keel <= z <= top:
+        yield (
+            f"The platform's centre of mass, z = {z:.4g} m, is outside the hull, "
+            f"{keel:.4g} to {top:.3g} m."
+        )
+    if np.hypot(x, y) > (cube_side(model.hydro) or np.inf):
+        yield f"The platform's centre of mass is {np.hypot(x, y):.3g} m from the tower axis."
+
+
+@check("input", "rotor_mass", WARNING, "Check the masses of nacelle, hub and blades.")
+def _rotor_mass(model: Model) -> Iterator[Finding]:
+    """Reference turbines from 1.5 to 22 MW have 18 to 28 kg per square metre of the rotor."""
+    structure = model.structure
+    rotor = structure.rotor
+    mass = structure.nacelle.mass + rotor.hub_mass + rotor.blades * float(np.sum(rotor.node_mass))
+    area = np.pi / 4 * rotor.diameter**2
+    if not model.equivalent_structure and not 10 < mass / area / basin_scale(model) < 60:
+        yield (
+            f"Nacelle and rotor weigh {mass / 1000.0:.4g} t, {mass / area:.3g} kg per square metre"
+            " of swept area; 15 to 30 is usual."
+        )
+
+
+@check("input", "rotor_geometry", WARNING, "Check OverHang, ShftTilt, PreCone, Twr2Shft, HubRad.")
+def _rotor_geometry(model: Model) -> Iterator[Finding]:
+    """Reference turbines from 5 to 22 MW reach half of these limits at most."""
+    structure = model.structure
+    rotor = structure.rotor
+    blades = rotor.blades * float(np.sum(rotor.node_mass))
+    if _is_lumped(structure):
+        return
+    radius, (forward, _, above) = rotor.diameter / 2, rotor.apex
+    if forward * rotor.tilt < 0:
+        yield (
+            "The rotor tilts towards the tower: OverHang and ShftTilt have different signs, but"
+            " both are negative for upwind rotors."
+        )
+    for name, angle in (("shaft tilt", rotor.tilt), ("cone", rotor.cone)):
+        if abs(np.degrees(angle)) > 15:
+            yield f"The {name} is {np.degrees(angle):.3g}°."
+    for name, value, maximum in (
+        ("rotor centre is {} m from the tower axis", abs(forward), 0.2),
+        ("rotor centre is {} m above the tower top", above, 0.15),
+        (
+            "nacelle's centre of mass is {} m from the tower top",
+            _length(structure.nacelle.centre),
+            0.2,
+        ),
+        ("hub has a radius of {} m", rotor.node_radius[0], 0.15),
+        ("hub has a radius of gyration of {} m", _gyration_radius(rotor), 0.1),
+    ):
+        if value > maximum * radius:
+            yield f"The {name.format(f'{value:.3g}')} with a rotor of {2 * radius:.4g} m diameter."
+    if rotor.hub_mass < 0.15 * blades:  # 0.34 to 1.4 in reference turbines
+        yield f"The hub weighs {rotor.hub_mass:.4g} kg, the blades {blades:.4g} kg."
+
+
+def _is_lumped(structure: TurbineStructure) -> bool:
+    """Return whether the rotor's mass is part of the nacelle's, as in decks of model tests."""
+    return float(np.sum(structure.rotor.node_mass)) <= 1e-5 * structure.nacelle.mass
+
+
+def _length(vector: np.ndarray) -> float:
+    return float(np.linalg.norm(vector))
+
+
+def _gyration_radius(rotor: Rotor) -> float:
+    return float(np.sqrt(max(rotor.hub_inertia, 0.0) / max(rotor.hub_mass, 1e-6)))
+
+
+@check("input", "blade_masses", WARNING, "Check BMassDen and AdjBlMs of the blade files.")
+def _blade_mass(model: Model) -> Iterator[Finding]:
+    """Blades of 1.5 to 22 MW turbines weigh 0.03 to 0.1 kg per cubic metre of their length cubed.
+
+    Shorter ones are heavier.
+    """
+    rotor = model.rotor
+    mass, length = float(np.sum(rotor.node_mass)), rotor.diameter / 2
+    if not _is_lumped(model.structure) and not 0.015 < mass / length**3 < (
+        0.2 if length > 30 else 1.0
+    ):
+        yield f"A blade of {length:.3g} m weighs {mass / 1e3:.3g} t."
+
+
+@check("input", "tower", WARNING, "Check the tower file: density, stiffness, damping, tuners.")
+def _tower(model: Model) -> Iterator[Finding]:
+    """Towers are steel or concrete tubes: EI over mass density is E r²/2 over the density."""
+    if model.equivalent_structure:
+        return
+    tower = model.tower
+    for name, stiffness in (("fore-aft", tower.stiffness_fa), ("side-side", tower.stiffness_ss)):
+        radius = np.sqrt(2 * stiffness / np.maximum(tower.mass_density, 1e-9) * 7850 / 2.1e11)
+        if not (radius.max() < 15 and radius.min() > 0.3 * basin_scale(model) ** 1.5):
+            yield (
+                f"The tower's {name} stiffness over its mass is that of a steel tube of "
+                f"{2 * radius.min():.2g} to {2 * radius.max():.2g} m diameter."
+            )
+    ratio = float(np.median(tower.stiffness_fa / tower.stiffness_ss))
+    if not 0.5 < ratio < 2:
+        yield f"The tower is {ratio:.3g} times as stiff fore-aft as side-side."
+    for value in np.unique(tower.damping_ratio):
+        if not 5e-4 <= value <= 0.1:  # measured on towers: 0.2 to 3 %
+            yield f"The tower's structural damping is {100 * value:g} % of critical."
+    for value in np.unique(tower.stiffness_tuner):
+        if not 0.5 < value < 2:
+            yield f"A tuner of the tower's stiffness is {value:g}."
+
+
+@check("input", "tower_height", WARNING, "Check TowerHt, TowerBsHt and TipRad.")
+def _tower_height(model: Model) -> Iterator[Finding]:
+    """A blade tip below 10 m above still water meets waves; OC4's is 27 m high."""
+    structure = model.structure
+    tip = structure.hub_height - structure.rotor.diameter / 2
+    if not 10 < tip / basin_scale(model) < 80:
+        yield f"The lowest blade tip is {tip:.3g} m above still water."
+    if structure.tower.base_height < 0:
+        yield f"The tower base is at {structure.tower.base_height:g} m, below still water."

@@ -1,0 +1,234 @@
+"""The documents of `check` and `modes`."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from fowtio.alerts import counted, has_errors, notes_of
+from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
+from fowtio.formats.deck.account.entries import UNKNOWN, UNREAD, Entry
+from fowtio.formats.deck.account.rules import NO_EFFECT, NOT_MODELLED, USED
+from fowtio.report.document import Block, Bullets, Cover, Document, Rows, Section
+from fowtio.results import tables
+from fowtio.results.checks import assembly_alerts, second_order_sources
+from fowtio.results.checks.inputs import applied_account
+from fowtio.results.inputs import input_files, origin
+from fowtio.results.report.campbell import assembly_campbell, campbell_drawing, campbell_section
+from model.describe import quantity
+from model.dynamics.force import ConstantMatrices
+from model.hydro.morison import added_mass_of
+from model.hydro.radiation import consistency_text
+
+_MATRICES = ("mass", "damping", "stiffness")
+
+
+@dataclass(frozen=True, kw_only=True)
+class NaturalMode:
+    """A natural mode in the JSON documents; its shape is the magnitude by degree of freedom."""
+
+    name: str
+    frequency_hz: float = quantity("Hz")
+    period_s: float = quantity("s")
+    damping_ratio: float = quantity("-")
+    period_infinite_added_mass_s: float = quantity("s")
+    shape: Mapping[str, float]
+
+
+def modes_document(assembly: OperatingPoints) -> Document:
+    """Return the natural modes; the key `modes` has those of the first operating point."""
+    points = [{"wind_speed": p.wind_speed, "modes": mode_data(p)} for p in assembly.points]
+    note = (
+        "periods use the added mass at the frequency of each mode; period_infinite_added_mass_s "
+        "uses the infinite-frequency added mass, as a linearisation without radiation memory does"
+    )
+    data = {
+        "units": {"wind_speed": "m/s"},
+        "case": study_path(assembly),
+        "modes": points[0]["modes"],
+        "operating_points": points,
+        "notes": [note],
+    }
+    summary = [tables.natural_periods(assembly), tables.published_periods(assembly)]
+    diagram, path = assembly_campbell(assembly), study_path(assembly)
+    return replace(
+        _model_document(assembly, "", summary, data | {"campbell": diagram}),
+        name="modes",
+        title=origin(assembly.model)["title"],
+        cover=Cover(
+            kind="Natural modes",
+            origin=path.name if path else "Python model",
+            lead="These are the modes of the coupled floating turbine about its mean position. The"
+            " damping excludes viscous drag, which depends on the sea state.",
+            inputs=input_files(assembly.model),
+        ),
+        sections=[campbell_section(diagram), Section("Natural periods", summary)],
+        sheets=[("Campbell", diagram.tables()), ("Natural periods", summary)],
+        drawings=lambda: [campbell_drawing(diagram)],
+    )
+
+
+def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
+    """Return the contents of a study, and its contributions or the state of all its `inputs`."""
+    source = assembly.model.source
+    units = {
+        "mass": "kg, kg m, kg m2",
+        "stiffness": "N/m, N, N m",
+        "force": "N, N m",
+        "depth": "m",
+        "density": "kg/m3",
+        "gravity": "m/s2",
+    }
+    data = {
+        "files": source.deck.files if source and source.deck else input_files(assembly.model),
+        **{key: getattr(assembly.model, key) for key in ("depth", "density", "gravity")},
+        "units": units,
+        "case": study_path(assembly),
+        "frequencies": len(assembly.model.hydro.omega),
+        "headings": np.asarray(assembly.model.hydro.heading).size,
+        "drag_elements": len(assembly.points[0].system.drag),
+        "states": [s.name for s in assembly.cases],
+        "operating_points": [_contributions(p) for p in assembly.points],
+    }
+    summary: list[Block] = [model_contents(assembly), tables.conditions(assembly)]
+    entries = applied_account(assembly.model, assembly.cases)
+    distinct = {(entry.state, entry.module, entry.name) for entry in entries}
+    data["input_counts"] = counts = dict(
+        Counter(state for state, _, _ in sorted(distinct, reverse=True))
+    )
+    if counts:
+        listed = ", ".join(f"{n} {state}" for state, n in counts.items())
+        advice = "" if inputs else " The option --inputs lists them."
+        summary.append(f"Inputs: {listed}.{advice}")
+    if inputs:
+        data["inputs"] = [entry._asdict() for entry in entries]
+        summary += _input_lists(entries)
+    for point in () if inputs else assembly.points:
+        summary += [tables.subtracted_parts(assembly, point), tables.contributions(assembly, point)]
+    return _model_document(
+        assembly, f"{study_path(assembly)}: {origin(assembly.model)['title']}", summary, data
+    )
+
+
+def _input_lists(entries: Sequence[Entry]) -> Iterator[Bullets]:
+    """Yield the inputs of each file with their line numbers, grouped by state and effect."""
+    files: dict[Path, dict[tuple[str, str], list[str]]] = {}
+    for entry in entries:
+        name = entry.name if entry.of or entry.state in (USED, NO_EFFECT) else entry.setting
+        groups = files.setdefault(entry.path, {})
+        groups.setdefault((entry.state, entry.effect), []).append(f"{name} [{entry.line}]")
+    order = (UNKNOWN, UNREAD, NOT_MODELLED, USED, NO_EFFECT)
+    alike: dict[tuple[str, ...], list[str]] = {}  # such as the aerofoil files
+    for path, groups in files.items():
+        texts = [
+            f"{state.capitalize()}: {', '.join(groups[state, effect])}. {effect}".strip()
+            for state, effect in sorted(groups, key=lambda group: order.index(group[0]))
+        ]
+        alike.setdefault(tuple(texts), []).append(path.name)
+    for items, (first, *others) in alike.items():
+        title = f"{first} and {len(others)} more" if others else first
+        yield Bullets(f"{title} [line]", items)
+
+
+def _model_document(
+    assembly: OperatingPoints, title: str, summary: Sequence[Block], data: dict
+) -> Document:
+    alerts = assembly_alerts(assembly)
+    return Document(
+        title=title,
+        alerts=alerts,
+        summary=[*summary, Bullets("Notes", notes_of(alerts))],
+        data=data | {"notes": [*notes_of(alerts), *data.get("notes", ())]},
+        passed=not has_errors(alerts),
+        ignores_quiet=True,
+    )
+
+
+def study_path(assembly: OperatingPoints) -> Path | None:
+    """Return the study file; None for a model that was written in Python."""
+    return assembly.model.source.study.path if assembly.model.source else None
+
+
+def model_contents(assembly: OperatingPoints) -> Rows:
+    """Return the water, hydrodynamics, mooring and degrees of freedom of a study."""
+    model, hydro, system = assembly.model, assembly.model.hydro, assembly.points[0].system
+    assert model.source is not None
+    deck = model.source.deck
+    water = (
+        f"depth {model.depth:g} m, density {model.density:g} kg/m³, gravity {model.gravity:g} m/s²"
+    )
+    omega = f"{len(hydro.omega)} frequencies {hydro.omega[0]:.3g} to {hydro.omega[-1]:.3g} rad/s"
+    lines = "none"
+    if model.mooring is not None and model.source.mooring_path is not None:
+        lines = f"{len(model.mooring.line_names)} lines ({model.source.mooring_path.name})"
+    drag = f"{len(system.drag)} ({int(system.drag.axial.sum())} end plates)"
+    if np.any(system.quadratic_damping):
+        drag += " and the quadratic damping matrix (AddBQuad)"
+    headings = 0 if hydro.heading is None else len(hydro.heading)
+    rows = [
+        ("deck", f"{deck.path.name}, {len(deck.files)} files" if deck else "none"),
+        ("water", water),
+        ("hydrodynamics", f"{omega}, {counted(headings, 'heading')}"),
+        ("second-order waves", "; ".join(second_order_sources(model)) or "none"),
+        ("drag elements", drag),
+        ("moorings", lines),
+        (
+            "degrees of freedom",
+            ", ".join(dict.fromkeys(d for p in assembly.points for d in p.system.dofs)),
+        ),
+        ("load cases", ", ".join(s.name for s in assembly.cases)),
+    ]
+    if consistency := consistency_text(hydro):
+        rows.insert(3, ("radiation", consistency))
+    if hydro.members is not None:
+        rows.insert(3, ("strip-theory members", _members(hydro.members)))
+    return Rows("", rows)
+
+
+def _members(members: Any) -> str:
+    """Return the properties of the members outside the potential flow."""
+    mass, names = np.diag(added_mass_of(members)) / 1e3, members.names
+    shown = names if len(names) <= 12 else (*names[:3], "...", names[-1])
+    return (
+        f"{len(names)} (PropPot False: {', '.join(shown)}); volume {members.volume:.1f} m³, "
+        f"C33 {members.stiffness[2, 2] / 1e3:.1f} kN/m, A11 {mass[0]:.0f} t, A22 {mass[1]:.0f} t, "
+        f"A33 {mass[2]:.0f} t, included in the hydrostatics and added mass"
+    )
+
+
+def mode_data(point: OperatingPoint) -> list[NaturalMode]:
+    """Return the natural modes as the JSON output lists them."""
+    modes = point.modes
+    return [
+        NaturalMode(
+            name=name,
+            frequency_hz=modes.frequency[k] / (2 * np.pi),
+            period_s=2 * np.pi / modes.frequency[k],
+            damping_ratio=modes.damping_ratio[k],
+            period_infinite_added_mass_s=2 * np.pi / modes.frequency_infinite[k],
+            shape=dict(zip(point.system.dofs, np.abs(modes.shape[:, k]), strict=True)),
+        )
+        for k, name in enumerate(modes.names)
+    ]
+
+
+def _contributions(point: OperatingPoint) -> dict[str, Any]:
+    """Return the parts of the equation of motion, and their sums."""
+
+    def part(item: ConstantMatrices) -> dict[str, Any]:
+        return {key: getattr(item, key) for key in ("name", "source", *_MATRICES, "force")}
+
+    parts = point.matrices.parts
+    return {
+        "wind_speed": point.wind_speed,
+        "dofs": point.matrices.dofs,
+        "contents": point.matrices.contents | {"sum": "its mass includes added_mass"},
+        "contributions": [part(p) for p in parts],
+        "taken_out_of_linearisation": [part(p) for p in point.subtracted_parts],
+        "sum": {key: sum(getattr(p, key) for p in parts) for key in _MATRICES},
+    }

@@ -1,0 +1,1 @@
+"""The geometry of a floating turbine, which the report and the explorer draw."""

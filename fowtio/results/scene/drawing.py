@@ -1,0 +1,133 @@
+"""Drawing of a floating turbine to scale, in parallel projections."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import numpy as np
+from matplotlib.axes import Axes
+from matplotlib.collections import LineCollection, PolyCollection
+from matplotlib.colors import to_rgb
+from matplotlib.figure import Figure
+from matplotlib.patches import Polygon
+from matplotlib.ticker import MaxNLocator
+
+from fowtio.report.chart import BLUE, GREY, INK, SKY
+from fowtio.report.drawing import Drawing
+from fowtio.report.plot import HULL, view_axes
+from fowtio.results.scene.geometry import Scene
+from fowtio.results.scene.panels import joined, normals
+
+WHITE_PAINT, SEABED = "#D4D9DE", "#8C6D46"
+LIGHT = np.array([-0.55, 0.6, 0.58])  # in the axes of the view: right, up, towards the viewer
+_UNDER_WATER, _WATER, _ABOVE_WATER = 1, 2, 3  # order of painting
+
+
+def draw_scene(scene: Scene) -> Drawing:
+    """Draw the floating turbine, its hull in close-up, and a side view with the mooring lines."""
+    figure = Figure(figsize=(11.0, 5.6))
+    draw_turbine(figure.add_axes((0.01, 0.01, 0.41, 0.93)), scene)
+    _draw_hull(figure.add_axes((0.46, 0.47, 0.53, 0.47)), scene)
+    _draw_side(figure.add_axes((0.51, 0.09, 0.47, 0.32)), scene)
+    for x, y, title in (
+        (0.01, 0.96, "From upwind"),
+        (0.46, 0.96, "Hull"),
+        (0.46, 0.43, "Side view with the mooring lines"),
+    ):
+        figure.text(x, y, title, fontsize=9.5)
+    caption = (
+        f"To scale and at rest, in water {scene.depth:g} m deep. {scene.shape.source}"
+        f" Drawn schematically: {scene.schematic}."
+    )
+    title = "Hull, turbine and mooring lines"
+    return Drawing(name="system", group="system", title=title, caption=caption, figure=figure)
+
+
+def draw_turbine(axes: Axes, scene: Scene) -> None:
+    """Draw the whole floating turbine obliquely from upwind."""
+    view = view_axes(-28.0, 12.0)
+    _draw_oblique(
+        axes, scene, view, [scene.tower, scene.rotor], 0.45 * scene.structure.rotor.diameter
+    )
+
+
+def _draw_hull(axes: Axes, scene: Scene) -> None:
+    """Draw the hull with the lowest part of the tower."""
+    tower = scene.tower[..., 2]
+    stub = scene.tower[tower.min(axis=1) <= tower.min() + 1e-6]
+    rim = stub[..., 2].max()
+    centre = np.append(scene.structure.reference_point[:2], rim)
+    cut = np.where(stub[..., 2:] < rim - 1e-6, centre, stub)
+    _draw_oblique(axes, scene, view_axes(-28.0, 22.0), [stub, cut[:, ::-1]], 0.0)
+
+
+def _draw_oblique(
+    axes: Axes, scene: Scene, view: np.ndarray, turbine: Sequence[np.ndarray], reach: float
+) -> None:
+    """Draw hull and parts of the turbine with the water out to a radius [m] or more."""
+    hull = np.concatenate([scene.hull.reshape(-1, 3), *scene.shape.outline])
+    reach = max(reach, 1.35 * np.hypot(*hull.T[:2]).max(), 0.3 * np.ptp(hull[:, 2]))
+    angle = np.linspace(0, 2 * np.pi, 73)
+    water = reach * np.stack([np.cos(angle), np.sin(angle), 0 * angle], axis=1)
+    lowest = hull[:, 2].min() - 0.15 * reach
+    lines = [_within(line, reach, lowest) for line in scene.lines]
+    _draw_bodies(axes, scene, view, turbine, lines)
+    axes.add_patch(Polygon(water @ view[:, :2], color=SKY, alpha=0.3, lw=0, zorder=_WATER))
+    shown = np.concatenate([hull, water, joined(turbine).reshape(-1, 3)]) @ view[:, :2]
+    if scene.shape.label:
+        below = (0.0, np.nanmin(np.concatenate([hull, water, *lines]) @ view[:, 1]))
+        style = {"ha": "center", "va": "top", "color": INK, "textcoords": "offset points"}
+        axes.annotate(scene.shape.label, below, (0, -3), **style)  # type: ignore[arg-type]
+    axes.update_datalim(shown)
+    axes.margins(0.02, 0.07 if scene.shape.label else 0.02)
+    axes.set_aspect("equal")
+    axes.set_axis_off()
+
+
+def _within(line: np.ndarray, reach: float, lowest: float) -> np.ndarray:
+    """Return a line (k, 3) with NaN beyond a radius and below an elevation [m]."""
+    at = np.linspace(0, len(line) - 1, 10 * len(line))
+    fine = np.stack([np.interp(at, np.arange(len(line)), x) for x in line.T], axis=1)
+    fine[(np.hypot(*fine.T[:2]) > reach) | (fine[:, 2] < lowest)] = np.nan
+    return fine
+
+
+def _draw_side(axes: Axes, scene: Scene) -> None:
+    _draw_bodies(axes, scene, view_axes(-90.0, 0.0), [scene.tower, scene.rotor], scene.lines)
+    top = 1.05 * scene.rotor[..., 2].max()
+    bottom = -scene.depth if np.isfinite(scene.depth) else -top
+    reach = 1.04 * max([top - bottom, *(np.abs(line[:, 0]).max() for line in scene.lines)])
+    axes.axhspan(bottom, 0.0, color=SKY, alpha=0.2, lw=0, zorder=_WATER)
+    if np.isfinite(scene.depth):
+        axes.axhline(bottom, color=SEABED, lw=1.2, zorder=0)
+    axes.set(xlim=(-reach, reach), ylim=(bottom - 0.03 * (top - bottom), top), aspect="equal")
+    axes.set(xlabel="x [m]", ylabel="z [m]", facecolor="none")
+    axes.grid(False)
+    for axis in (axes.xaxis, axes.yaxis):
+        axis.set_major_locator(MaxNLocator("auto", steps=[1, 2, 5, 10], min_n_ticks=1))
+
+
+def _draw_bodies(
+    axes: Axes,
+    scene: Scene,
+    view: np.ndarray,
+    turbine: Sequence[np.ndarray],
+    lines: Sequence[np.ndarray],
+) -> None:
+    """Paint the lines, and then the visible panels from back to front."""
+    moorings, outline = ([c @ view[:, :2] for c in each] for each in (lines, scene.shape.outline))
+    axes.add_collection(LineCollection(moorings, colors=BLUE, linewidths=1.0, zorder=0.5))
+    axes.add_collection(LineCollection(outline, colors=GREY, linewidths=1.0, linestyles="--"))
+    panels = joined([scene.hull, *turbine])
+    is_hull = np.arange(len(panels))[:, None] < len(scene.hull)
+    normal, seen = normals(panels) @ view, panels @ view
+    normal /= np.maximum(np.linalg.norm(normal, axis=1, keepdims=True), 1e-300)
+    brightness = 0.68 + 0.32 * normal @ LIGHT
+    colours = np.where(is_hull, to_rgb(HULL), to_rgb(WHITE_PAINT)) * brightness[:, None].clip(0, 1)
+    order = np.argsort(seen[..., 2].mean(axis=1))
+    order = order[normal[order, 2] > 0]
+    wet = panels[order, :, 2].mean(axis=1) < -1e-6
+    for part, layer in ((order[wet], _UNDER_WATER), (order[~wet], _ABOVE_WATER)):
+        faces = PolyCollection(seen[part, :, :2], color=colours[part], linewidths=0.3, zorder=layer)
+        faces.set_rasterized(True)  # thousands of polygons would double the size of a report
+        axes.add_collection(faces)

@@ -1,0 +1,153 @@
+"""The geometry of a floating turbine for the report and the explorer."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+import numpy as np
+
+from fowtio.results.scene.hull import HullShape
+from fowtio.results.scene.panels import coarsened, joined, lofted, refined
+from model.conventions import about_axis
+from model.hydro.strip.shape import MemberShape
+from model.mooring.system import MooringSystem, line_profiles, mooring_state
+from model.turbine.aero.aerodynamics import Aerodynamics
+from model.turbine.aero.tower import TowerDrag
+from model.turbine.structure.turbine import TurbineStructure
+
+_PIECES = 8  # of the largest extent of a body, into which its long panels are divided
+_STATIONS = 16  # along a blade
+# What the input does not give resembles the NREL 5 MW turbine. Lengths are in rotor radii.
+_SPAN, _CHORD = (0.0, 0.04, 0.22, 0.93, 1.0), (0.056, 0.056, 0.074, 0.034, 0.015)
+_NACELLE_WIDTH = 0.075
+_TOWER_DIAMETERS, _ROTOR_DIAMETER = np.array([6.5, 3.87]), 126.0  # m
+_SECTION = np.array([[0.0, -1.0], [0.5, -0.1], [0.0, 1.0], [-0.5, -0.1]])  # thickness, half chords
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Scene:
+    """A floating turbine at rest. Its surfaces are panels (p, 4, 3) [m] that face outwards.
+
+    Attributes
+    ----------
+    depth : float
+        Of the water [m].
+    aerodynamics : Aerodynamics or None
+        Gives chord and twist of the blades, and the diameter of the tower.
+    """
+
+    structure: TurbineStructure
+    shape: HullShape
+    mooring: MooringSystem | None
+    depth: float
+    aerodynamics: Aerodynamics | None = None
+
+    @cached_property
+    def lines(self) -> list[np.ndarray]:
+        """Points (k, 3) [m] of each mooring line."""
+        if self.mooring is None:
+            return []
+        return list(line_profiles(self.mooring, mooring_state(self.mooring, np.zeros(6)))[0])
+
+    @cached_property
+    def hull(self) -> np.ndarray:
+        """Surface of the hull."""
+        if not len(panels := self.shape.panels):
+            return panels
+        return coarsened(refined(panels, np.ptp(panels, axis=(0, 1)).max() / _PIECES))
+
+    @property
+    def apex(self) -> np.ndarray:
+        """Centre (3,) of the rotor [m]."""
+        return self._on_axis(self.structure.tower.top_height) + self.structure.rotor.apex
+
+    @property
+    def shaft(self) -> np.ndarray:
+        """Unit vector (3,) along the shaft, downwind."""
+        return self._shaft_axes[:, 0]
+
+    @cached_property
+    def tower(self) -> np.ndarray:
+        """Surface of tower and nacelle."""
+        tower, rotor = self.structure.tower, self.structure.rotor
+        heights = tower.base_height, tower.top_height
+        lower, upper = self._tower_diameters
+        width, overhang = _NACELLE_WIDTH * rotor.diameter / 2, rotor.apex[0]
+        start, end = map(self._on_axis, heights)
+        column = MemberShape(name="tower", start=start, end=end, diameter=lower, end_diameter=upper)
+        front, rear = np.copysign(1.0, -overhang) * np.array(
+            [0.3 * width, abs(overhang) + 2 * width]
+        )
+        nacelle = MemberShape(
+            name="nacelle",
+            start=self.apex + front * self.shaft,
+            end=self.apex + rear * self.shaft,
+            diameter=width,
+            sides=(width, width),
+        )
+        sides = refined(column.panels(16)[:16], tower.length / _PIECES)
+        return joined([sides, refined(nacelle.panels(), width)])
+
+    @cached_property
+    def rotor(self) -> np.ndarray:
+        """Surface of hub and blades, at zero pitch and with the first blade upwards."""
+        rotor = self.structure.rotor
+        turns = about_axis(2 * np.pi * np.arange(rotor.blades) / max(rotor.blades, 1), 0)
+        blade = self._blade() @ about_axis(rotor.cone, 1).T
+        around, along = np.linspace(0, 2 * np.pi, 10, endpoint=False), np.linspace(np.pi, 0, 7)
+        circle = np.stack([0 * around, np.cos(around), np.sin(around)], axis=1)
+        ball = np.multiply.outer(np.sin(along), circle)
+        ball[..., 0] = 1.2 * np.cos(along)[:, None]
+        hub = lofted(0.55 * _NACELLE_WIDTH * rotor.diameter / 2 * ball)
+        return self.apex + joined([hub, *(blade @ turn.T for turn in turns)]) @ self._shaft_axes.T
+
+    @property
+    def schematic(self) -> str:
+        """The parts whose dimensions the input does not give."""
+        if self.aerodynamics is None:
+            return "blade chord, tower diameter and nacelle"
+        return "nacelle" if self._tower_data else "tower diameter and nacelle"
+
+    @property
+    def _tower_data(self) -> TowerDrag | None:
+        if (air := self.aerodynamics) is None:
+            return None
+        return air.tower_influence.tower if air.tower_influence else air.tower
+
+    @property
+    def _tower_diameters(self) -> np.ndarray:
+        """At base and top [m]."""
+        tower = self.structure.tower
+        if data := self._tower_data:
+            return data.at(np.array([tower.base_height, tower.top_height]))[0]
+        return _TOWER_DIAMETERS * np.sqrt(self.structure.rotor.diameter / _ROTOR_DIAMETER)
+
+    @property
+    def _shaft_axes(self) -> np.ndarray:
+        return about_axis(-self.structure.rotor.tilt, 1)
+
+    def _on_axis(self, height: float) -> np.ndarray:
+        return np.append(self.structure.reference_point[:2], height)
+
+    def _blade(self) -> np.ndarray:
+        """Return a blade along z, with its leading edge towards −y and the apex at the origin."""
+        tip, span = self.structure.rotor.diameter / 2, np.linspace(0, 1, _STATIONS)
+        span = (span + (1 - np.cos(np.pi * span)) / 2) / 2  # finer at root and tip
+        if self.aerodynamics is None:
+            radius = tip * (0.03 + 0.97 * span)
+            chord, twist, prebend = tip * np.interp(span, _SPAN, _CHORD), 0 * span, 0 * span
+        else:
+            given = self.aerodynamics.blade
+            radius = given.radius[0] + np.ptp(given.radius) * span
+            chord, twist, prebend = (
+                np.interp(radius, given.radius, v)
+                for v in (given.chord, given.twist, given.prebend)
+            )
+        thickness = np.interp(span, (0.03, 0.22, 1.0), (1.0, 0.35, 0.18))
+        ahead = np.interp(span, (0.03, 0.22), (0.5, 0.35))  # of the pitch axis, in chords
+        x = np.outer(thickness, _SECTION[:, 0])
+        y = (_SECTION[:, 1] + 1) / 2 - ahead[:, None]
+        sections = chord[:, None, None] * np.stack([x, y, 0 * x], axis=2)
+        axis = np.stack([prebend, 0 * span, radius], axis=1)
+        return lofted(sections @ about_axis(twist, 2) + axis[:, None])

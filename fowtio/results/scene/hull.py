@@ -1,0 +1,121 @@
+"""The hull of a drawing: its members, a panel mesh, or an outline if its shape is unknown."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import FormatError
+from fowtio.formats.mesh import is_mesh, read_mesh
+from fowtio.report.table import number
+from fowtio.results.scene import panels as surface
+from fowtio.study.hull.file import read_hull
+from fowtio.study.hull.meshes import hull_meshes
+from fowtio.study.hull.panels import whole
+from model.hydro.strip.shape import MemberShape
+
+SAME_VOLUME = 0.05  # a coarse mesh displaces a few per cent less than the hull
+_AROUND, _AROUND_BRACE = 20, 6  # panels on the circumference of members
+_BRACE = 0.25  # of the largest diameter
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class HullShape:
+    """What is drawn of a hull.
+
+    Attributes
+    ----------
+    panels : (p, 4, 3) array
+        [m]
+    source : str
+        Sentences for the caption.
+    outline : tuple of (k, 3) array
+        Lines [m] in place of an unknown shape, which the drawing labels with `label`.
+    """
+
+    panels: np.ndarray = field(default_factory=lambda: np.zeros((0, 4, 3)))
+    source: str
+    outline: tuple[np.ndarray, ...] = ()
+    label: str = ""
+
+
+def member_hull(members: Sequence[MemberShape]) -> HullShape:
+    """Return the hull that consists of members."""
+    brace = _BRACE * max((member.diameter for member in members), default=0.0)
+    panels = (m.panels(_AROUND if m.diameter > brace else _AROUND_BRACE) for m in members)
+    return HullShape(panels=surface.joined(panels), source="The hull is drawn from its members.")
+
+
+def mesh_hull(panels: np.ndarray, name: str, freeboard: float) -> HullShape:
+    """Return the hull of a mesh. One that ends at still water is given a freeboard [m]."""
+    source = f"The hull is drawn from {name}."
+    if surface.displaced_volume(panels) < 0:
+        panels = panels[:, ::-1]
+    if surface.is_wetted_only(panels):
+        panels = surface.with_freeboard(panels, freeboard)
+        if freeboard > 0:
+            source += " Its waterline is extended upwards to the tower base."
+    return HullShape(panels=surface.coarsened(panels), source=source)
+
+
+def named_panels(path: Path) -> np.ndarray:
+    """Return the panels (p, 4, 3) [m] of a study's HullFile."""
+    file = read_hull(path)
+    if file.hull is None and is_mesh(mesh := path.parent / file.shape["file"]):
+        return read_mesh(mesh) * file.shape.get("scale", 1.0)
+    return whole(hull_meshes(file)[0])
+
+
+def mesh_beside(coefficients: Path, volume: float) -> tuple[Path, np.ndarray] | None:
+    """Return a mesh with a displaced volume [m³] near a file, stem or folder of coefficients.
+
+    The folder and its subfolders are searched, and a mesh with the name of the coefficients comes
+    first. The volume excludes other floaters, other units and another origin; files that cannot
+    be read are passed over.
+    """
+    for path in sorted(_meshes(coefficients), key=lambda path: path.stem != coefficients.stem):
+        try:
+            panels = read_mesh(path)
+        except FormatError:
+            continue
+        if abs(abs(surface.displaced_volume(panels)) - volume) <= SAME_VOLUME * volume:
+            return path, panels
+    return None
+
+
+def _meshes(coefficients: Path) -> Iterator[Path]:
+    folder = coefficients if coefficients.is_dir() else coefficients.parent
+    if folder.name.lower() == "results":  # of Nemoh
+        folder = folder.parent
+    for path in (*sorted(folder.glob("*.*")), *sorted(folder.glob("*/*.*"))):
+        try:
+            if path.is_file() and is_mesh(path):
+                yield path
+        except (FormatError, OSError):
+            continue
+
+
+def outline_hull(
+    volume: float, waterplane: float, points: np.ndarray, freeboard: float
+) -> HullShape:
+    """Return the smallest upright cylinder with a volume [m³] and a waterplane area [m²] or more.
+
+    It contains the points (k, 3) [m], such as the fairleads, and reaches up to the freeboard [m].
+    """
+    radius = max(
+        np.sqrt(max(waterplane, 0.0) / np.pi), *np.hypot(*points.T[:2]), volume ** (1 / 3) / 5
+    )
+    draft = max(volume / (np.pi * radius**2), *-points[:, 2])
+    angle = np.linspace(0, 2 * np.pi, 49)
+    circle = radius * np.stack([np.cos(angle), np.sin(angle), 0 * angle], axis=1)
+    rings = np.array([circle + np.array([0, 0, z]) for z in (-draft, 0.0, freeboard)])
+    return HullShape(
+        outline=(*rings, *rings[::2, :-1:6].swapaxes(0, 1)),
+        label=f"Hull shape unknown; {number(volume, 'm³')} m³ displaced",
+        source="The shape of the hull is unknown: it has no members that make up its volume, no"
+        " HullFile is named, and no mesh of that volume lies beside the coefficients. The dashed"
+        " cylinder contains the fairleads and the displaced volume.",
+    )

@@ -1,0 +1,71 @@
+"""The scene of a model, with the best description of its hull that the input files give."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.analysis.model import Model
+from fowtio.results.scene.geometry import Scene
+from fowtio.results.scene.hull import (
+    HullShape,
+    member_hull,
+    mesh_beside,
+    mesh_hull,
+    named_panels,
+    outline_hull,
+)
+from fowtio.results.scene.panels import displaced_volume, joined
+from fowtio.study.building.source import Source
+from model.conventions import about_axis
+
+_MOST_OF_THE_HULL = 0.7  # of the displaced volume; members with less are drag elements only
+
+
+def model_scene(model: Model) -> Scene:
+    """Return the scene of a model."""
+    return Scene(
+        structure=model.structure,
+        shape=_hull(model),
+        mooring=model.mooring,
+        depth=model.depth,
+        aerodynamics=model.aerodynamics,
+    )
+
+
+def _hull(model: Model) -> HullShape:
+    """Return the first of: HullFile, members, a mesh beside the coefficients, an outline."""
+    source, volume = model.source, model.hydro.volume or model.platform.mass / model.density
+    freeboard, members = (
+        max(model.tower.base_height, 0.0),
+        source.members.segments if source else (),
+    )
+    beyond = member_hull([member for member in members if not member.potential]).panels
+    if source and source.study.hull:
+        shape = mesh_hull(named_panels(source.study.hull), source.study.hull.name, freeboard)
+        return replace(shape, panels=joined([shape.panels, beyond]))
+    of_members = member_hull(members)
+    if displaced_volume(of_members.panels) >= _MOST_OF_THE_HULL * volume:
+        return of_members
+    if source and (found := _mesh(source, volume - displaced_volume(beyond))):
+        shape = mesh_hull(*found, freeboard)
+        return replace(shape, panels=joined([shape.panels, beyond]))
+    points, stiffness = model.platform.centre[None], model.hydro.hydrostatic_stiffness
+    if model.mooring is not None:
+        points = np.vstack([points, model.mooring.position[model.mooring.points["vessel"]]])
+    waterplane = 0.0 if stiffness is None else stiffness[2, 2] / (model.density * model.gravity)
+    return replace(outline_hull(volume, waterplane, points, freeboard), panels=of_members.panels)
+
+
+def _mesh(source: Source, volume: float) -> tuple[np.ndarray, str] | None:
+    """Return the panels and the name of a mesh beside the coefficients, placed as HydroDyn does."""
+    hydrodyn = source.deck.hydrodyn if source.deck and not source.study.hydro else None
+    coefficients = hydrodyn.coefficients if hydrodyn else source.study.hydro
+    if coefficients is None or (found := mesh_beside(coefficients, volume)) is None:
+        return None
+    path, panels = found
+    if hydrodyn:
+        body = hydrodyn.files[0].bodies[0]
+        panels = panels @ about_axis(body.rotation + hydrodyn.yaw, 2).T + body.position * [1, 1, 0]
+    return panels, f"the mesh {path.name} beside the coefficients"

@@ -1,0 +1,95 @@
+"""Surfaces for drawings: panels (p, 4, 3) [m] with corners counter-clockwise from outside."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from itertools import pairwise
+
+import numpy as np
+
+from model.hydro.strip.shape import submerged
+
+MAX_PANELS = 6000  # of a mesh; a browser draws about this many in an animation
+_LEVEL = 1e-3  # m within which a corner lies at still water
+
+
+def joined(surfaces: Iterable[np.ndarray]) -> np.ndarray:
+    """Return the panels of any number of surfaces."""
+    return np.concatenate([np.zeros((0, 4, 3)), *surfaces])
+
+
+def lofted(sections: np.ndarray) -> np.ndarray:
+    """Return the surface through polygons (s, c, 3) that turn right-handed about their sequence."""
+    after = np.roll(sections, -1, axis=1)
+    return np.stack([sections[:-1], after[:-1], after[1:], sections[1:]], axis=2).reshape(-1, 4, 3)
+
+
+def normals(panels: np.ndarray) -> np.ndarray:
+    """Return the area vectors (p, 3) [m²]."""
+    return np.cross(panels[:, 2] - panels[:, 0], panels[:, 3] - panels[:, 1]) / 2
+
+
+def displaced_volume(panels: np.ndarray) -> float:
+    """Return the volume below still water [m³], which is negative if the panels face inwards."""
+    triangles = np.concatenate([panels[:, :3], panels[:, [0, 2, 3]]])
+    return float(np.linalg.det(submerged(triangles)).sum() / 6)
+
+
+def refined(panels: np.ndarray, size: float) -> np.ndarray:
+    """Return panels divided at still water and to a size [m], for sorting them by distance."""
+    for _ in range(2):
+        z = panels[..., 2]
+        crosses = np.all(z[:, :2] * z[:, [3, 2]] < -(_LEVEL**2), axis=1)
+        fraction = z[crosses, :2] / (z[crosses, :2] - z[crosses][:, [3, 2]])
+        divided = joined([panels[~crosses], _divided(panels[crosses], fraction[..., None])])
+        panels = np.roll(divided, 1, axis=1)
+    for _ in range(2):
+        while (long := np.abs(panels[:, :2] - panels[:, [3, 2]]).max(axis=(1, 2)) > size).any():
+            panels = joined([panels[~long], _divided(panels[long], 0.5)])
+        panels = np.roll(panels, 1, axis=1)
+    return panels[normals(panels).any(axis=1)]
+
+
+def _divided(panels: np.ndarray, fraction: np.ndarray | float) -> np.ndarray:
+    """Cut panels across, at fractions of the edges that begin at their first two corners."""
+    cut = panels[:, :2] + fraction * (panels[:, [3, 2]] - panels[:, :2])
+    return joined([np.hstack([panels[:, :2], cut[:, ::-1]]), np.hstack([cut, panels[:, 2:]])])
+
+
+def coarsened(panels: np.ndarray) -> np.ndarray:
+    """Return at most MAX_PANELS panels, by merging the corners in each cell of a grid."""
+    points, cell = panels.reshape(-1, 3), np.ptp(panels, axis=(0, 1)).max() / 200
+    while len(panels) > MAX_PANELS:
+        cells = np.round((points - points.min(axis=0)) / cell).astype(int)
+        index = np.unique(cells @ [1, 256, 256**2], return_inverse=True)[1]
+        centres = np.stack([np.bincount(index, x) / np.bincount(index) for x in points.T], axis=1)
+        corners = np.unique(index.reshape(-1, 4), axis=0)
+        distinct = np.count_nonzero(np.diff(np.sort(corners)), axis=1) + 1
+        panels, cell = centres[corners[distinct >= 3]], 1.3 * cell
+    return panels
+
+
+def is_wetted_only(panels: np.ndarray) -> bool:
+    """Return whether a mesh ends at still water, apart from rounding in its file."""
+    return bool(abs(panels[..., 2].max()) <= 50 * _LEVEL)
+
+
+def with_freeboard(panels: np.ndarray, height: float) -> np.ndarray:
+    """Return a wetted mesh with vertical walls on its waterline and a deck at a height [m]."""
+    level = panels[..., 2] >= panels[..., 2].max() - _LEVEL
+    panels, level = panels[~level.all(axis=1)], level[~level.all(axis=1)]  # without its lid
+    edges = np.stack([panels, np.roll(panels, -1, axis=1)], axis=2)[level & np.roll(level, -1, 1)]
+    top = edges * [1.0, 1.0, 0.0] + [0.0, 0.0, height]
+    return joined([panels, np.hstack([edges[:, ::-1], top]), *_deck(top)])
+
+
+def _deck(edges: np.ndarray) -> Iterable[np.ndarray]:
+    """Yield trapezoids that fill the closed horizontal curves of edges (e, 2, 3), except holes."""
+    x = edges[..., 0].round(2)
+    for left, right in pairwise(np.unique(x)):
+        over = (x.min(axis=1) <= left) & (x.max(axis=1) >= right)
+        fraction = ([left, right] - x[over, :1]) / np.diff(x[over])
+        cuts = edges[over, :1] + fraction[..., None] * np.diff(edges[over], axis=1)
+        cuts = cuts[np.argsort(cuts[..., 1].sum(axis=1))]
+        if len(cuts) % 2 == 0:
+            yield np.hstack([cuts[::2], cuts[1::2, ::-1]])

@@ -1,0 +1,1 @@
+"""From a study and its files to a `Model`, a `Farm` and their operating points."""

@@ -1,0 +1,133 @@
+"""The effect of a study's table NCoef on the damping matrices and the members."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import combinations
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+from scipy.linalg import block_diag
+
+from fowtio.analysis.model import Model
+from fowtio.errors import Problem
+from fowtio.study.parts import DAMPING, DRAG, Coefficient
+from fowtio.study.references import matches
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.force import ConstantMatrices
+from model.hydro.strip.members import Members, StripMember
+
+_SIDES = {"CdA": (0,), "CdB": (1,)}
+
+
+def _terms(row: Coefficient, members: Members) -> list[tuple[str, int, int]]:
+    """What a row sets: a matrix with two indices, "Cd" with segment and side, or a joint."""
+
+    def named(member: StripMember) -> bool:
+        return any(matches(pattern, member.name) for pattern in row.targets)
+
+    if row.kind in DAMPING:
+        return [(row.kind, k, k) for k, dof in enumerate(PLATFORM_DOFS) if dof in row.targets]
+    if row.kind.startswith("AxCd"):
+        ends = [k for k, joint in enumerate(members.joints) if any(named(m) for m, _ in joint.ends)]
+        return [("AxCd", k, 0) for k in [k for k in ends if members.joints[k].drag] or ends]
+    return [
+        ("Cd", k, side)
+        for k, member in enumerate(members.segments)
+        for side in _SIDES.get(row.kind, (0, 1))
+        if named(member) and (member.sides or row.kind not in _SIDES)
+    ]
+
+
+def coefficient_problems(
+    rows: Sequence[Coefficient], members: Members, path: Path
+) -> Iterator[Problem]:
+    """Yield the names that match no member, and the rows that overlap."""
+    known = ", ".join(members.names) or "none; add them in table NMembers"
+    for row in rows:
+        if unknown := [t for t in row.targets if not _terms(replace(row, of=t), members)]:
+            what = "rectangular member" if row.kind in _SIDES else "member"
+            text = f"{row.kind}: no {what} matches {', '.join(unknown)}. Members: {known}"
+            yield Problem(text, path, row.line or None)
+    for one, other in combinations(rows, 2):
+        if set(_terms(one, members)) & set(_terms(other, members)):
+            text = f"{one.name} and {other.name} set the same coefficient; give it once"
+            yield Problem(text, path, other.line or None)
+
+
+def present_value(row: Coefficient, model: Model, members: Members) -> float:
+    """Return the value of a row, or else the mean of the model's values that it stands for."""
+    if row.value is not None or row.kind.endswith("Factor"):
+        return 1.0 if row.value is None else row.value
+    arrays = {
+        "AddBLin": _additional(model).damping,
+        "AddBQuad": _quadratic(model)[0][-6:, -6:],
+        "Cd": np.array([member.drag.mean(axis=0) for member in members.segments]),
+        "AxCd": np.array([[joint.drag] for joint in members.joints]),
+    }
+    return float(np.mean([arrays[name][i, j] for name, i, j in _terms(row, members)]))
+
+
+def with_drag(members: Members, rows: Sequence[Coefficient]) -> Members:
+    """Return the members with the drag coefficients of the rows; the same object without any."""
+    given = [(row, row.value) for row in rows if row.kind in DRAG and row.value is not None]
+    if not given:
+        return members
+    normal = np.array([member.drag.T for member in members.segments], dtype=float)
+    axial = np.array([[joint.drag] for joint in members.joints], dtype=float)
+    for row, value in given:
+        for name, i, j in _terms(row, members):
+            array = normal if name == "Cd" else axial
+            array[i, j] = value * (array[i, j] if row.kind.endswith("Factor") else 1.0)
+    return replace(
+        members,
+        segments=tuple(replace(m, drag=normal[k].T) for k, m in enumerate(members.segments)),
+        joints=tuple(replace(j, drag=axial[k, 0]) for k, j in enumerate(members.joints)),
+    )
+
+
+def damping_fields(model: Model, rows: Sequence[Coefficient]) -> dict[str, Any]:
+    """Return the fields of a model that the rows of AddBLin and AddBQuad change."""
+    linear, quadratic = (
+        {d: r.value for r in rows if r.kind == kind and r.value is not None for d in r.targets}
+        for kind in DAMPING
+    )
+    fields: dict[str, Any] = {}
+    if linear:
+        old = _additional(model)
+        source = ", ".join(filter(None, (old.source, "table NCoef")))
+        damping = _with_diagonal(old.damping, linear, 1)
+        fields["additional"] = replace(old, damping=damping, source=source)
+    if quadratic:
+        matrix, motion = _quadratic(model)
+        matrix[-6:, -6:] = _with_diagonal(matrix[-6:, -6:], quadratic, 2)
+        fields |= {"quadratic_damping": matrix, "quadratic_motion": motion}
+    return fields
+
+
+def _additional(model: Model) -> ConstantMatrices:
+    return model.additional or ConstantMatrices("additional linear terms", PLATFORM_DOFS)
+
+
+def _quadratic(model: Model) -> tuple[np.ndarray, np.ndarray]:
+    """A copy of AddBQuad, and its motions, of which the last six are those of the origin."""
+    matrix, motion = model.quadratic_damping, model.quadratic_motion
+    if np.array_equal(motion, np.eye(6)):
+        return matrix.copy(), motion
+    return block_diag(matrix, np.zeros((6, 6))), np.vstack([motion, np.eye(6)])
+
+
+def _with_diagonal(matrix: np.ndarray, values: dict[str, float], power: int) -> np.ndarray:
+    """Set diagonal terms of a damping (6, 6) whose force is proportional to a power of velocity.
+
+    A term is reduced by scaling its velocity, which reduces its couplings too. A matrix that
+    dissipates energy in every motion therefore still does.
+    """
+    old = np.diag(matrix)
+    new = np.array([values.get(dof, old[k]) for k, dof in enumerate(PLATFORM_DOFS)])
+    factor = np.divide(new, old, out=np.ones(6), where=new < old) ** (1 / (1 + power))
+    scaled = matrix * np.outer(factor, factor**power)
+    np.fill_diagonal(scaled, new)
+    return scaled

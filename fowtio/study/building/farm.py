@@ -1,0 +1,147 @@
+"""Reading the files of a study with several floaters into a `Farm`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from math import degrees, remainder, tau
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.farm.model import Farm, Floater, placement
+from fowtio.analysis.load_case import LoadCase, Operation
+from fowtio.analysis.model import Model
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.deck.account.entries import Entry, file_account
+from fowtio.formats.deck.farm import FarmDeck
+from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
+from fowtio.formats.openfast.input import read_input
+from fowtio.formats.recording import recording
+from fowtio.formats.registry import recognise
+from fowtio.study.building.model import build, with_line_dynamics
+from fowtio.study.building.source import FarmSource
+from fowtio.study.deck_case import deck_load_case
+from fowtio.study.farm import FarmLayout, FloaterEntry, WindEntry
+from fowtio.study.study_file import Study, load
+from model.mooring.network import MooringSystem
+from model.values import differences
+
+_MAX_INITIAL_YAW = 15.0  # deg; more is a turned floater and not an initial displacement
+
+
+def build_farm(study: Study | str | Path) -> Farm:
+    """Read a study with several floaters, or a FAST.Farm deck (.fstf).
+
+    Raises
+    ------
+    FowtioError
+        As `fowtio.build`, or if the study has a single floater without a table of floaters.
+
+    Examples
+    --------
+    >>> farm = fowtio.build_farm("validation/shared_mooring/input/pair.fstf")
+    """
+    study = study if isinstance(study, Study) else load(study)
+    if (layout := study.farm) is None:
+        raise ModelError(f"{study.path} has no table of floaters (NFloaters); use fowtio.build")
+    decks = dict.fromkeys(entry.deck or study.deck for entry in layout.floaters)
+    models = {deck: build(replace(study, deck=deck, farm=None)) for deck in decks}
+    notes = list[str | Alert](_deck_alerts(layout.deck, models) if layout.deck else ())
+    own = {deck: _own_cases(model, layout, notes) for deck, model in models.items()}
+    cases = study.states or next(iter(own.values()))
+    if any(differences(cases[0].seas, other[0].seas) for other in own.values()):
+        text = (
+            "The decks of the floaters have different waves; all floaters get those of the first."
+        )
+        notes.append(_alert(text, "Give the sea as a load case of a study."))
+    floaters = []
+    for entry in layout.floaters:
+        deck = entry.deck or study.deck
+        winds = {} if study.states else {cases[0].name: _operation(own[deck][0])}
+        winds |= dict(_winds(entry, layout.winds, cases))
+        place: dict = {"position": (entry.x, entry.y), "heading": entry.heading}
+        floaters.append(Floater(name=entry.name, model=models[deck], winds=winds, **place))
+    mooring, inputs = _shared_mooring(layout.mooring, floaters)
+    mooring, line_notes = with_line_dynamics(mooring, study.options.line_dynamics)
+    source = FarmSource(study=study, load_cases=cases, notes=(*notes, *line_notes), inputs=inputs)
+    return Farm(floaters=tuple(floaters), mooring=mooring, source=source)
+
+
+def _operation(case: LoadCase) -> Operation:
+    return Operation(*(getattr(case, name) for name in Operation._fields))
+
+
+def _winds(
+    floater: FloaterEntry, rows: Sequence[WindEntry], cases: Sequence[LoadCase]
+) -> Iterator[tuple[str, Operation]]:
+    """Yield the load cases in which table NWinds gives a floater its own wind."""
+    by_name = {case.name: case for case in cases}
+    for row in (row for row in rows if row.floater == floater.name and row.state in by_name):
+        values = {key: getattr(row, key) for key in ("wind_speed", "turbulence", "wind_heading")}
+        own = _operation(by_name[row.state])._replace(
+            **{key: value for key, value in values.items() if value is not None}
+        )
+        yield row.state, own._replace(turbulence=own.turbulence or None)
+
+
+def _own_cases(model: Model, layout: FarmLayout, notes: list[str | Alert]) -> tuple[LoadCase, ...]:
+    """Return the load cases of a floater; FAST.Farm's ambient wind replaces that of its deck."""
+    source = model.source
+    assert source is not None
+    if source.study.states or not (layout.deck and layout.deck.inflow and source.deck):
+        return source.load_cases
+    deck = replace(source.deck, inflow=layout.deck.inflow)
+    case, alerts = deck_load_case(deck, model.can_operate, waves=True)
+    notes += alerts
+    return (replace(case, shear=deck.shear) if deck.shear != model.shear else case,)
+
+
+def _deck_alerts(deck: FarmDeck, models: Mapping[Path | None, Model]) -> Iterator[Alert]:
+    """Yield what a FAST.Farm deck has beside wakes that is not modelled; refuse turned floaters."""
+    for path, model in models.items():
+        assert model.source is not None
+        assert model.source.deck is not None
+        elastodyn = read_input(model.source.deck.elastodyn.path)
+        yaw = elastodyn.number("PtfmYaw", 0.0)
+        if abs(degrees(remainder(np.radians(yaw), tau))) > _MAX_INITIAL_YAW:
+            hint = (
+                f"To turn a floater, set PtfmYaw, NacYaw and PtfmRefY of {path} to 0, and give its "
+                "Heading in table NFloaters of a study"
+            )
+            line = elastodyn.line("PtfmYaw")
+            raise FormatError(elastodyn.path, line, "PtfmYaw near 0", f"{yaw:g}", hint)
+    name = deck.path.name
+    if not deck.common_waves:
+        yield _alert(
+            f"Mod_WaveField of {name} is not 2, so FAST.Farm does not shift the waves to each "
+            "turbine. The model does, which changes the tension of shared lines.",
+            "Set Mod_WaveField to 2 before you compare the two.",
+        )
+    if deck.inflow is None:
+        yield _alert(
+            f"The ambient wind of {name} comes from a precursor simulation (Mod_AmbWind), which is "
+            "not read. Without load cases, each turbine has the wind of its own deck.",
+            "Give the wind in the tables NStates and NWinds of a study.",
+        )
+    if deck.super_controller:
+        yield _alert(f"The super controller of {name} (UseSC) is not modelled.", "")
+
+
+def _alert(message: str, remedy: str) -> Alert:
+    return Alert(severity=WARNING, code="farm_deck", message=message, remedy=remedy)
+
+
+def _shared_mooring(
+    path: Path | None, floaters: Sequence[Floater]
+) -> tuple[MooringSystem | None, tuple[Entry, ...]]:
+    """Return the moorings of a MoorDyn file, and the account of its inputs."""
+    if path is None:
+        return None, ()
+    if (kind := recognise(path)) is not MOORDYN:
+        raise FormatError(path, None, "a MoorDyn file as shared moorings", kind.name)
+    water = {name: getattr(floaters[0].model, name) for name in ("depth", "density", "gravity")}
+    with recording() as record:
+        mooring = moordyn_mooring(MOORDYN.read(path), **water, **placement(floaters))
+    return mooring, file_account(path, MOORDYN, record)

@@ -1,0 +1,331 @@
+"""Reading the files of a study into a `Model`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import fields, replace
+from typing import Any
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model, ModelOptions
+from fowtio.errors import CaseError, CheckError, Problem
+from fowtio.formats.deck.account.entries import Entry, account, file_account, omissions
+from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.qtf import (
+    NoSecondOrderFile,
+    deck_drift,
+    deck_sum_forces,
+    file_forces,
+    stretches_waves,
+)
+from fowtio.formats.recording import Recording, recording
+from fowtio.progress import log
+from fowtio.study.building.coefficients import coefficient_problems, damping_fields, with_drag
+from fowtio.study.building.parts import (
+    given,
+    missing_inputs,
+    mooring_format,
+    study_additional,
+    study_hydro,
+    study_members,
+    study_mooring,
+    study_turbine,
+    study_water,
+)
+from fowtio.study.building.source import Source
+from fowtio.study.deck_case import deck_load_case
+from fowtio.study.study_file import Study
+from fowtio.study.turbine.lin_files import LinFiles, deck_beside
+from fowtio.study.turbine.read import with_turbine
+from fowtio.study.turbine.structure import KnownTurbine
+from model.conventions import PLATFORM_DOFS
+from model.environment.sea import SeaState
+from model.hydro.drag.surface import SurfaceDrag
+from model.hydro.qtf import QTF
+from model.hydro.strip.drag import drag_members, surface_drag
+from model.hydro.strip.inertia import drift_members
+from model.hydro.strip.members import Members
+from model.mooring.network import MooringSystem, usual_dynamics
+from model.sizing.damage import power_cables
+from model.turbine.aero.aerodynamics import Parked
+from model.turbine.structure.contributions import additional_contribution
+from model.turbine.structure.dampers import Damper
+from model.turbine.structure.tower import TOWER_MODES
+
+
+def build(study: Study) -> Model:
+    """Read all files that a study names; see `fowtio.build` for the errors."""
+    study.require_one_floater()
+    with recording() as record:  # notes which inputs the readers take, for the account
+        model = _read(study)
+    assert model.source is not None
+    model = replace(model, source=replace(model.source, inputs=_inputs(model.source, record)))
+    return with_coefficients(model, study) if study.parts.coefficients else model
+
+
+def with_coefficients(model: Model, study: Study) -> Model:
+    """Return the model of a study from that of the same study without table NCoef.
+
+    Raises
+    ------
+    CaseError
+        A row names no member, or two rows set the same coefficient.
+    """
+    source, rows = model.source, study.parts.coefficients
+    assert source is not None
+    if problems := list(coefficient_problems(rows, source.members, study.path)):
+        raise CaseError(problems)
+    members = with_drag(source.members, rows)
+    model = replace(model, source=None, **damping_fields(model, rows))
+    if members is not source.members:
+        surface = _surface_drag(model, study, source.deck, members)
+        model = replace(model, drag=drag_members(members, model.density), surface_drag=surface)
+    values = ", ".join(f"{c.name} = {c.value:.4g}" for c in rows if c.value is not None)
+    notes = (*source.notes, f"table NCoef sets {values}") if values else source.notes
+    source = replace(source, study=study, members=members, original=model, notes=notes)
+    return replace(model, source=source)
+
+
+def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
+    """Return the account of the files that a model was read from."""
+    deck, mooring = source.deck, source.study.parts.mooring
+    entries = account("main", deck.path, record, has_controller=deck.has_controller) if deck else ()
+    if deck is None and (elastodyn := source.study.parts.elastodyn):
+        entries = account("elastodyn", elastodyn, record)
+    entries += tuple(e for e in _of_linearised_decks(source, record) if e not in entries)
+    if controller := source.study.parts.controller:
+        kept = (entry for entry in entries if entry.module != "rosco")
+        entries = (*kept, *account("rosco", controller, record))
+    if mooring is None:
+        return entries
+    kept = (entry for entry in entries if entry.module not in ("map", "moordyn", "feamooring"))
+    return (
+        *(entry for entry in kept if entry.part != "mooring"),
+        *file_account(mooring, mooring_format(mooring), record),
+    )
+
+
+def _of_linearised_decks(source: Source, record: Recording) -> dict[Entry, None]:
+    """Return the omissions of the LinDecks in the parts that are subtracted from their files."""
+    paths = (entry.deck or deck_beside(entry.files[0]) for entry in source.study.linearisations)
+    read = dict.fromkeys(path for path in paths if path and path in record.taken)
+    omitted = (entry for path in read for entry in omissions(account("main", path, record)))
+    return dict.fromkeys(e for e in omitted if e.part in ("always", "platform") and not e.minor)
+
+
+def _read(study: Study) -> Model:
+    """Return the model; each part comes from the study if it is named there, else from the deck."""
+    log.info("reading the deck" if study.deck else "reading the files")
+    files = [LinFiles(entry) for entry in study.linearisations]
+    if study.deck is None and (missing := list(missing_inputs(study, files))):
+        text = "without a Deck, the study must give the following (see fowtio init --files)"
+        raise CaseError([Problem(text, study.path), *missing])
+    as_read = read_deck(study.deck) if study.deck else None
+    # The study may change the water. Linearisations still belong to the deck as it was read.
+    deck = replace(as_read, **study_water(study)) if as_read else None
+
+    hydro = study_hydro(study, deck)
+    mooring = study_mooring(study, deck, hydro)
+    turbine = study_turbine(study, deck, files, hydro)
+    values: dict[str, Any] = _of_deck(deck) if deck else {"dofs": _common_dofs(files, turbine)}
+    members = study_members(study, deck)
+    values["drag"] = drag_members(members, (deck or hydro).density)
+    try:
+        model = _floater(study, turbine, values | {"hydro": hydro, "mooring": mooring})
+    except CheckError as error:
+        raise CheckError(error.alerts, study.deck or study.path) from None
+
+    mooring, mooring_notes = with_line_dynamics(mooring, study.options.line_dynamics)
+    model = replace(model, mooring=mooring)
+    model, turbine_notes = with_turbine(model, study, as_read, turbine, files)
+    model, qtf_notes = _with_second_order(model, study, deck)
+    cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
+    notes = (*case_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
+    source = Source(
+        study=study, deck=as_read, members=members, original=model, load_cases=cases, notes=notes
+    )
+    return replace(model, source=source)
+
+
+def _load_cases(
+    study: Study, deck: Deck | None, model: Model, *, waves: bool
+) -> tuple[tuple[LoadCase, ...], list[str | Alert]]:
+    """Return the load cases of the study, else that of the deck, else still water; with notes."""
+    notes: list[str | Alert] = []
+    if study.states:
+        cases = study.states
+    elif deck is not None:
+        case, alerts = deck_load_case(deck, model.can_operate, waves=waves)
+        cases = (case,)
+        notes += alerts
+    else:
+        still = SeaState(kind="still")
+        cases = (LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=still),)
+        notes.append("the study has no load cases (NStates): the water is still")
+    if not waves:
+        notes.append("no exciting forces (is the .3 file missing?): the water is still")
+    return cases, notes
+
+
+def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Model:
+    """Return a model of the structure and other `values`, over which the study has priority."""
+    structure = turbine.structure
+    of_study = given(
+        additional=study_additional(study, values.get("additional")),
+        quadratic_damping=study.parts.quadratic_damping,
+        quadratic_motion=None if study.parts.quadratic_damping is None else np.eye(6),
+        dofs=study.dofs,
+    )
+    return Model(
+        platform=structure.platform,
+        tower=structure.tower,
+        nacelle=structure.nacelle,
+        rotor=structure.rotor,
+        accelerometer=structure.accelerometer,
+        reference_point=structure.reference_point,
+        gravity=structure.gravity,
+        blade=structure.blade,
+        drivetrain=structure.drivetrain,
+        equivalent_structure=turbine.elastodyn is None,
+        options=ModelOptions(**_values(ModelOptions, study.options)),
+        **values | of_study,
+    )
+
+
+def _common_dofs(files: Sequence[LinFiles], turbine: KnownTurbine) -> tuple[str, ...]:
+    """Return the platform motions, and the tower modes that all linearisations have."""
+    modes = [of_wind_speed.inputs.modes for of_wind_speed in files]
+    if not files and turbine.elastodyn is not None:
+        modes = [turbine.elastodyn.dofs]
+    return (*PLATFORM_DOFS, *(m for m in TOWER_MODES if all(m in known for known in modes)))
+
+
+def _of_deck(deck: Deck) -> dict[str, Any]:
+    """Return the fields of `Model` that have defaults and that a deck gives."""
+    hydrodyn = deck.hydrodyn
+    assert hydrodyn is not None  # deck_hydro has checked it
+    added = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
+    additional = additional_contribution(*added, f"{hydrodyn.path.name} (AddF0, AddCLin, AddBLin)")
+    controls = deck.servodyn.controls if deck.servodyn else ()
+    pitch, azimuth = deck.condition.held_pitch, deck.condition.azimuth or 0.0
+    pitch = deck.elastodyn.blade_pitch if pitch is None else pitch
+    return {
+        "quadratic_damping": hydrodyn.quadratic_damping,
+        "quadratic_motion": hydrodyn.quadratic_motion,
+        "additional": additional if any(np.any(term) for term in added) else None,
+        "dampers": tuple(Damper(**_values(Damper, c)) for c in controls if c.part != "blade"),
+        "locked_offset": deck.elastodyn.locked_offset,
+        "standstill": Parked(blade_pitch=pitch, azimuth=azimuth),
+        "dofs": deck.elastodyn.dofs,
+        "air_density": deck.air_density,
+        "current": deck.sea.current if deck.sea else None,
+        "doppler": bool(deck.sea and deck.sea.interaction),
+        "shear": deck.shear,
+        "upflow": deck.upflow,
+        "yaw_bearing": deck.yaw_bearing,
+    }
+
+
+def _values(kind: type[Damper | ModelOptions], source: object) -> dict[str, Any]:
+    """Return the attributes of a source that are fields of a dataclass."""
+    return {item.name: getattr(source, item.name) for item in fields(kind)}
+
+
+def with_line_dynamics(
+    mooring: MooringSystem | None, choice: str
+) -> tuple[MooringSystem | None, list[str | Alert]]:
+    """Make the mooring dynamic or quasi-static as `LineDynamics` selects, with a note."""
+    if mooring is None:
+        return None, []
+    source = "the deck"
+    dynamics = None if choice == "quasi_static" else mooring.dynamics
+    if choice == "dynamic" and dynamics is None:
+        dynamics = usual_dynamics(mooring.mass_per_length, mooring.diameter)
+        source = "DNV-OS-E301, the deck has none"
+    chosen = replace(mooring, dynamics=dynamics)
+    if dynamics is None:
+        cables = np.array(mooring.line_names)[power_cables(mooring)]
+        chosen = replace(chosen, cable_names=tuple(cables.tolist()))
+        return chosen, ["mooring lines are quasi-static", *_lost_ropes(mooring)]
+    names = {"drag": "Cd", "axial_drag": "CdAx", "added_mass": "Ca", "axial_added_mass": "CaAx"}
+    values = ", ".join(
+        f"{symbol} {' and '.join(f'{v:.3g}' for v in np.unique(getattr(dynamics, name)))}"
+        for name, symbol in names.items()
+    )
+    water = "with wave kinematics" if dynamics.in_waves else "in still water (WaterKin)"
+    notes: list[str | Alert] = [
+        f"mooring lines are dynamic, with inertia and drag: {values} ({source}); {water}"
+    ]
+    if dynamics.viscoelastic.any():
+        notes.append("natural periods use the static stiffness of the viscoelastic ropes")
+    return chosen, notes
+
+
+def _lost_ropes(mooring: MooringSystem) -> Iterator[Alert]:
+    """Yield a warning if quasi-static lines replace viscoelastic ropes."""
+    if mooring.dynamics is not None and (ropes := mooring.dynamics.viscoelastic).any():
+        names = ", ".join(np.array(mooring.line_names)[ropes])
+        yield Alert(
+            severity=WARNING,
+            code="rope_stiffness",
+            message=f"Quasi-static lines have the static stiffness of the ropes (line {names}). "
+            "The dynamic tension is too low by up to the ratio of dynamic to static stiffness.",
+            remedy="Set LineDynamics to dynamic.",
+        )
+
+
+def _with_second_order(
+    model: Model, study: Study, deck: Deck | None
+) -> tuple[Model, list[str | Alert]]:
+    """Add the second-order wave forces, with notes. Published decks often omit their files."""
+    wanted = study.options.wave_drift
+    if wanted == "none":
+        return model, ["second-order wave forces are omitted (WaveDrift none)"]
+    use = "full" if wanted == "members" else wanted
+    notes: list[str | Alert] = []
+    drift = sum_forces = members = None
+    missing = no_sums = ""  # the names of files that the deck asks for, but lacks
+    if path := study.drift_file:
+        drift, sum_forces = file_forces(path, model.hydro, use, study.hydro_options, deck)
+    elif deck:
+        drift, missing = _from_file(deck_drift, deck, use)
+        sum_forces, no_sums = _from_file(deck_sum_forces, deck, use)
+    if wanted == "members" or missing:
+        members = drift_members(study_members(study, deck), model.hydro)
+    if wanted == "members" and members is None:
+        drift = None
+        notes.append("no second-order wave forces: the members do not make up the hull")
+    for file, instead in ((missing, members), (no_sums, None)):
+        if file:
+            how = "left out" if instead is None else "estimated from the members of the hull"
+            text = f"The deck's second-order wave forces are {how}: there is no {file}."
+            remedy = "Add the file, or set WaveDrift to none."
+            notes.append(
+                Alert(severity=WARNING, code="second_order_file", message=text, remedy=remedy)
+            )
+    surface = _surface_drag(model, study, deck, study_members(study, deck))
+    model = replace(
+        model, drift=drift, sum_forces=sum_forces, drift_members=members, surface_drag=surface
+    )
+    return model, notes
+
+
+def _surface_drag(
+    model: Model, study: Study, deck: Deck | None, members: Members
+) -> SurfaceDrag | None:
+    """Return the drag between still water and the wave surface, if SurfaceDrag selects it."""
+    choice = "no" if study.options.wave_drift in ("none", "mean") else study.options.surface_drag
+    if choice == "yes" or (choice == "deck" and deck is not None and stretches_waves(deck)):
+        return surface_drag(members, model.density, model.gravity, model.depth)
+    return None
+
+
+def _from_file(read: Callable[..., QTF | None], deck: Deck, use: str) -> tuple[QTF | None, str]:
+    """Return the second-order forces of a file, and the name of the file where it is missing."""
+    try:
+        return read(deck, use), ""
+    except NoSecondOrderFile as error:
+        return None, error.expected.removeprefix("a ")

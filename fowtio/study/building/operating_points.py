@@ -1,0 +1,47 @@
+"""The operating points of the load cases of a study."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import (
+    OperatingPoints,
+    assemble_model,
+    cases_at_speeds,
+    steady_case,
+)
+from fowtio.study.building.model import build
+from fowtio.study.study_file import Study, load
+
+
+def assemble_study(
+    study: Study, *, cases: Sequence[LoadCase] | None = None, speeds: Sequence[float] | None = None
+) -> OperatingPoints:
+    """Read a study, and assemble its model at its own load cases or at others.
+
+    For `speeds` [m/s], see `cases_at_speeds`.
+    """
+    model = build(study if cases is None else replace(study, states=tuple(cases)))
+    assert model.source is not None
+    cases = model.source.load_cases
+    if speeds is not None:
+        cases = cases_at_speeds(cases, speeds)
+    return assemble_model(model, cases, study.settings)
+
+
+def check_study(path: Study | str | Path) -> OperatingPoints:
+    """Read a study or deck, and assemble it at its load cases and at all its linearisations.
+
+    Raises
+    ------
+    FowtioError
+        For input that cannot be used.
+    """
+    study = path if isinstance(path, Study) else load(path)
+    assembly = assemble_study(study)
+    used = {case.wind_speed for case in assembly.cases if case.parked is None}
+    unused = [steady_case(e.wind_speed) for e in study.linearisations if e.wind_speed not in used]
+    return replace(assembly.with_cases([*assembly.cases, *unused]), cases=assembly.cases)

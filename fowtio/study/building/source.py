@@ -1,0 +1,63 @@
+"""The files and the study from which a model was built."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+
+from fowtio.alerts import Alert
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.formats.deck.account.entries import Entry
+from fowtio.formats.deck.deck import Deck
+from fowtio.study.study_file import Study
+from model.describe import brief_repr
+from model.hydro.strip.members import Members
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Source:
+    """Provenance of a model, for reports and checks of the files. No result depends on it.
+
+    Attributes
+    ----------
+    deck : Deck or None
+        None for a study of single files.
+    members : Members
+        From which the drag elements were computed.
+    original : Model
+        The model as it was read.
+    load_cases : tuple of LoadCase
+        Those of the study or, if it has none, the sea and wind of the deck.
+    notes : tuple of str or Alert
+        Assumptions that were made when the files were read.
+    inputs : tuple of Entry
+        The state of every input of the deck and of the mooring file.
+    """
+
+    study: Study
+    deck: Deck | None
+    members: Members
+    original: Model
+    load_cases: tuple[LoadCase, ...]
+    notes: tuple[str | Alert, ...] = ()
+    inputs: tuple[Entry, ...] = ()
+
+    __repr__ = brief_repr
+
+    @property
+    def mooring_path(self) -> Path | None:
+        """The mooring file of the study, or else that of the deck."""
+        return self.study.parts.mooring or (self.deck.mooring_path if self.deck else None)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class FarmSource:
+    """Provenance of a farm, as `Source` is of a model; `inputs` are those of its moorings."""
+
+    study: Study
+    load_cases: tuple[LoadCase, ...]
+    notes: tuple[str | Alert, ...] = ()
+    inputs: tuple[Entry, ...] = ()
+
+    __repr__ = brief_repr

@@ -1,0 +1,1 @@
+"""One description of an input file, from which its reader, checks and writer follow."""

@@ -1,0 +1,473 @@
+"""Forms of fowtio's input files: one description gives reader, checks, writer and reference page.
+
+The text form is that of OpenFAST's input files: lines `value  Name  - description`, and tables
+below the number of their rows. Hull files are TOML; the same forms check them.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import MISSING, dataclass, field, fields, replace
+from inspect import signature
+from pathlib import Path
+from typing import Any, TypeVar
+
+from fowtio.errors import CaseError, FormatError, FowtioError, Problem
+from fowtio.formats.openfast.input import is_comment, is_rule, named_value, tokens, unquote
+from fowtio.formats.text import is_number, read_lines
+from fowtio.progress import log
+from fowtio.resources import case_folder
+from fowtio.study.forms.kinds import Kind, nearest, number
+
+T = TypeVar("T")
+REQUIRED = object()
+_DASHES = (["-"], ["–"])  # between a name and its description
+_RETIRED = ("directlin",)  # names that files of earlier versions may have
+_END = re.compile(r"\s*END\W*(of\b.*)?$", re.IGNORECASE)
+_HEADING = re.compile(r"(.*?)\s*(?:[\[(]([^\])]*)[\])])?\s*$")  # name and unit of a column
+
+
+@dataclass(frozen=True)
+class Value:
+    """Named value of a file, or column of a table.
+
+    Attributes
+    ----------
+    key : str
+        Name in the program.
+    kind : Kind
+        Type, unit and bounds.
+    help : str
+        Meaning, for the description in written files and for the reference page.
+    default : object
+        Value where the file gives none; REQUIRED where it must.
+    """
+
+    name: str
+    key: str
+    kind: Kind
+    help: str = ""
+    default: Any = REQUIRED
+
+    @property
+    def description(self) -> str:
+        """Meaning, type and unit, for asking the user for the value."""
+        unit = f" ({self.kind.unit})" if self.kind.unit else ""
+        return f"{self.help.partition('; DEFAULT')[0]}; expected {self.kind.expected}{unit}"
+
+
+def entry(name: str, kind: Kind, help: str, default: Any = REQUIRED) -> Any:
+    """Declare a dataclass field that an input file gives."""
+    value = Value(name, "", kind, help, default)
+    return field(default=MISSING if default is REQUIRED else default, metadata={"entry": value})
+
+
+def entries(declared: type, *, optional: bool = False) -> tuple[Value, ...]:
+    """Values of a file that the fields of a dataclass declare.
+
+    Parameters
+    ----------
+    optional : bool
+        Whether the file may lack them all; fields without a default then become None.
+    """
+    declaring = [f for f in fields(declared) if "entry" in f.metadata]
+    values = [replace(f.metadata["entry"], key=f.name) for f in declaring]
+    if optional:
+        values = [replace(v, default=None) if v.default is REQUIRED else v for v in values]
+    return tuple(values)
+
+
+def defaults_of(declared: Callable, *values: Value) -> tuple[Value, ...]:
+    """Values whose defaults are those of the parameters of a function or dataclass."""
+    parameters = signature(declared).parameters
+    return tuple(replace(value, default=parameters[value.key].default) for value in values)
+
+
+@dataclass(frozen=True)
+class FormTable:
+    """Table of a file, named by the number of its rows.
+
+    Attributes
+    ----------
+    name : str
+        Name of the number of rows in the file.
+    key : str
+        Name of the rows in the program.
+    further : Kind, optional
+        Type of columns beyond these, whose names the user chooses.
+    minimum : int
+        Smallest number of rows.
+    """
+
+    name: str
+    key: str
+    help: str
+    columns: tuple[Value, ...]
+    further: Kind | None = None
+    minimum: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class Form:
+    """Description of a kind of input file.
+
+    Attributes
+    ----------
+    what : str
+        What the file is called in messages.
+    sections : mapping
+        Values and tables by the title of their section.
+    title : str
+        Words of the first line.
+    hint : str
+        How to get such a file.
+    """
+
+    what: str
+    sections: Mapping[str, Sequence[Value | FormTable]]
+    title: str = ""
+    suffix: str = ""
+    hint: str = ""
+
+    def items(self) -> dict[str, Value | FormTable]:
+        """Values and tables by their names in lower case."""
+        return {item.name.lower(): item for part in self.sections.values() for item in part}
+
+
+@dataclass(frozen=True, eq=False)
+class Contents:
+    """What an input file says, and what is wrong with it.
+
+    Attributes
+    ----------
+    values : dict
+        Values by key, in SI; tables as tuples of dictionaries that also hold the `line` of the row.
+    lines : dict
+        Line numbers of the keys that the file gives.
+    unsound : set of str
+        Keys of the values and tables with a problem.
+    blank : tuple of str
+        Words that stand for the default of a value.
+    """
+
+    path: Path
+    title: str
+    values: dict[str, Any] = field(default_factory=dict)
+    lines: dict[str, int | None] = field(default_factory=dict)
+    problems: list[Problem] = field(default_factory=list)
+    unsound: set[str] = field(default_factory=set)
+    blank: tuple[str, ...] = ("", "-", "default", "none", "unknown")
+
+    def __getitem__(self, key: str) -> Any:
+        return self.values[key]
+
+    def problem(self, key: str, text: str, line: int | None = None) -> None:
+        """Note a problem of a value or table, by default at its line."""
+        self.unsound.add(key)
+        problem = Problem(text, self.path, line or self.lines.get(key))
+        if problem not in self.problems:
+            self.problems.append(problem)
+
+    def sound(self, *keys: str) -> bool:
+        """Whether no problem was noted of any of these keys."""
+        return self.unsound.isdisjoint(keys)
+
+    def raise_problems(self) -> None:
+        """Raise CaseError with all problems, if there are any."""
+        if self.problems:
+            raise CaseError(self.problems)
+
+    def make(self, kind: Callable[..., T], **further: Any) -> T:
+        """Dataclass whose fields are the values of the same keys and those given here."""
+        names = signature(kind).parameters.keys() & self.values.keys() - further.keys()
+        return kind(**{name: self.values[name] for name in names}, **further)
+
+    def rows(self, key: str, make: Callable[..., T]) -> tuple[T, ...]:
+        """Results of a function of every row of a table; errors become problems of the row."""
+        out = []
+        for row in self.values[key]:
+            try:
+                out.append(make(**row))
+            except (ValueError, FowtioError) as error:
+                self.problem(key, f"{next(iter(row.values()))}: {error}", row["line"])
+        return tuple(out)
+
+
+def shipped_files(suffix: str) -> dict[str, Path]:
+    """Input files that come with fowtio.
+
+    Parameters
+    ----------
+    suffix : str
+        `.site`, `.cost` or `.opt`.
+
+    Returns
+    -------
+    dict
+        Paths by the name without suffix.
+    """
+    return {p.stem: p for p in sorted(case_folder("sites").glob(f"*{suffix}"))}
+
+
+def shipped(name: str | Path, suffix: str, what: str) -> Path:
+    """Path of an input file.
+
+    Parameters
+    ----------
+    name : str or Path
+        Path of the file, or name of one that comes with fowtio.
+    suffix, what : str
+        Suffix of such files, and what they are called.
+
+    Raises
+    ------
+    FormatError
+        There is no such file.
+    """
+    known = shipped_files(suffix)
+    if Path(name).exists() or not known:
+        return Path(name)
+    if str(name) in known:
+        return known[str(name)]
+    hint = nearest(str(name), known).capitalize()
+    raise FormatError(
+        name,
+        expected=f"a {what}, or the name of one that comes with fowtio",
+        found=str(name),
+        hint=hint or f"Those that come with fowtio: {', '.join(known)}",
+    )
+
+
+def read_form(form: Form, name: str | Path) -> Contents:
+    """Contents of an input file.
+
+    Parameters
+    ----------
+    name : str or Path
+        Path of the file, or name of one that comes with fowtio.
+
+    Returns
+    -------
+    Contents
+        With the problems that were found; see `Contents.raise_problems`.
+
+    Raises
+    ------
+    FormatError
+        The file does not exist or is of another kind.
+    """
+    path = shipped(name, form.suffix, form.what)
+    lines = read_lines(path)
+    if form.title not in lines[0].upper():
+        raise FormatError(
+            path, 1, expected=f"'--- {form.title} ---'", found=lines[0], hint=form.hint
+        )
+    contents = Contents(path, lines[1].strip() if len(lines) > 1 else path.stem)
+    _take(form, contents, scan(form, lines, contents))
+    return contents
+
+
+def read_table(form: Form, path: Path, rows: Sequence[tuple[int, list[str]]]) -> Contents:
+    """Contents of a table in a file of its own.
+
+    Parameters
+    ----------
+    form : Form
+        With one table; other values take their defaults.
+    rows : sequence of (int, list of str)
+        Line and cells of the headings and of every row; units may follow the headings in brackets.
+
+    Returns
+    -------
+    Contents
+        With the problems that were found.
+    """
+    contents = Contents(path, path.stem)
+    table = next(item for item in form.items().values() if isinstance(item, FormTable))
+    known = {c.name.lower(): c for c in table.columns}
+    line, headings = rows[0]
+    names = []
+    for name, unit in (_HEADING.findall(heading)[0] for heading in headings):
+        column = known.get(name.lower())
+        if column is None:
+            all_names = [c.name for c in table.columns]
+            hint = nearest(name, all_names) or f"known are {', '.join(all_names)}"
+            contents.problem(table.key, f"unknown column {name!r}; {hint}", line)
+        elif not _same_unit(unit, column.kind):
+            expected = f"[{column.kind.unit}]" if column.kind.unit else "no unit"
+            text = f"{column.name} is in [{unit}], expected {expected}; convert the column"
+            contents.problem(table.key, text, line)
+        names.append(name if column else "")  # the other columns are checked all the same
+    table_rows = [(line, names), *rows[1:]]
+    _take(form, contents, {table.name.lower(): (line, (str(len(rows) - 1), table_rows))})
+    contents.raise_problems()
+    return contents
+
+
+def _same_unit(written: str, kind: Kind) -> bool:
+    """Whether the unit in a heading, if there is one, is that of the column."""
+    written = written.strip().lower().replace("°", "deg")
+    if written == "%":
+        return kind.unit == "%" or "per cent" in kind.expected
+    return written in ("", kind.unit.lower()) or (not kind.unit and written == "-")
+
+
+def check_mapping(form: Form, path: Path, data: Mapping[str, Any], text: str = "") -> Contents:
+    """Contents of a table of a TOML file.
+
+    Parameters
+    ----------
+    text : str
+        Text of the file, to find the lines of the values.
+
+    Returns
+    -------
+    Contents
+        With the problems that were found.
+    """
+    contents, given = Contents(path, path.stem, blank=()), {}
+    for name, written in data.items():
+        found = re.search(rf"^\s*{re.escape(name)}\s*=", text, re.MULTILINE)
+        line = text.count("\n", 0, found.end()) + 1 if found else None
+        if name in form.items():
+            given[name] = (line, written)
+        else:
+            _unknown(form, contents, name, line)
+    _take(form, contents, given)
+    return contents
+
+
+def _unknown(form: Form, contents: Contents, name: str, line: int | None) -> None:
+    names = [item.name for item in form.items().values()]
+    hint = nearest(name, names) or f"known names are {', '.join(names)}"
+    contents.problem(name, f"unknown name {name}; {hint}", line)
+
+
+def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tuple[int, Any]]:
+    """Line and text of every named value, line and lines of every table, by lower-case name."""
+    given: dict[str, tuple[int, Any]] = {}
+    items, line, ended = form.items(), 3, False
+    while line <= len(lines):
+        text, rows = lines[line - 1], []
+        ended = ended or text.upper().startswith("END")  # what follows may be notes
+        named = None if is_rule(text) else named_value(tokens(text))
+        item = items.get(named[1].lower()) if named else None
+        if named and item is not None:
+            written: Any = " ".join(map(unquote, named[0]))
+            if isinstance(item, FormTable):
+                rows = list(_table_lines(lines, line, items))
+                written = (written, rows)
+            first, known = given.setdefault(item.name.lower(), (line, written))
+            if known != written:
+                words = f"{item.name} is given twice, here and in line {first}"
+                contents.problem(item.key, words, line)
+        elif named and named[1].lower() in _RETIRED:
+            log.warning(f"{contents.path}, line {line}: {named[1]} is no longer used; delete it.")
+        elif named and not ended:
+            _unknown(form, contents, named[1], line)
+        line = rows[-1][0] + 1 if rows else line + 1
+    return given
+
+
+def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[tuple[int, list]]:
+    """Line number and cells of the lines below a count, up to a rule, the end or a named value."""
+    width = 0  # of the heading
+    for i in range(start, len(lines)):
+        if is_comment(lines[i]) or not lines[i].strip():
+            continue
+        cells = tokens(lines[i].split("!")[0])
+        named = named_value(cells)
+        if is_rule(lines[i]) or _END.match(lines[i]):
+            return
+        if named and (item := names.get(named[1].lower())):
+            described = cells[len(named[0]) + 1 :][:1] in _DASHES
+            in_table = len(cells) >= width > 0 or (not width and cells[0].isidentifier())
+            if described or isinstance(item, FormTable) or not in_table:
+                return
+        width = width or len(cells)
+        yield i + 1, cells
+
+
+def _take(form: Form, contents: Contents, given: Mapping[str, tuple[int | None, Any]]) -> None:
+    """Add the values of a file, checked and converted, to its contents."""
+    for name, item in form.items().items():
+        line, written = given.get(name, (None, None))
+        if name in given:
+            contents.lines[item.key] = line
+        if isinstance(item, FormTable):
+            contents.values[item.key] = tuple(_rows(item, contents, line, written))
+        else:
+            contents.values[item.key] = _value(item, contents, item.key, line, written)
+
+
+def _value(item: Value, contents: Contents, key: str, line: int | None, written: Any) -> Any:
+    """Parsed value; the default or None if it is absent or a problem was recorded."""
+    word = "" if written is None else str(written).lower()
+    default = None if item.default is REQUIRED else item.default
+    is_blank = written is None or (word in contents.blank and word not in item.kind.options)
+    unanswered = word == "unknown" and isinstance(default, float)  # its default would hide that
+    if is_blank and item.default is not REQUIRED and not unanswered:
+        return default
+    if word == "":
+        contents.problem(key, f"{item.name} is missing", line)
+        return default
+    try:
+        return item.kind.read(written, contents.path.parent)
+    except ValueError as error:
+        shown = written if not isinstance(written, str) or is_number(written) else repr(written)
+        hint = f"; {error}" if str(error) else ""
+        contents.problem(key, f"{item.name} is {shown}, expected {item.kind.expected}{hint}", line)
+    except FowtioError as error:
+        contents.problem(key, f"{item.name}: {error}", line)
+    return default
+
+
+def _rows(table: FormTable, contents: Contents, line: int | None, written: Any) -> Iterator[dict]:
+    """Rows of a table by key, each with its line; rows with a problem are left out."""
+    text, lines = written or ("0", [])
+    size = Value(table.name, table.key, number(whole=True, minimum=table.minimum))
+    count = _value(size, contents, table.key, line, text) or 0
+    heading = [cells for _, cells in lines[:2]]
+    has_units = len(heading) > 1 and heading[1][0].startswith("(")
+    rows: list[tuple[int, list[str]]] = lines[1 + has_units :]
+    if len(rows) < count:
+        words = f"{table.name} is {count}, but the table has {len(rows)} rows"
+        contents.problem(table.key, words, line)
+    if len(rows) > count and not rows[count][1][0].upper().startswith("END"):
+        words = f"a row more than {table.name} = {count} says; change {table.name} or remove it"
+        contents.problem(table.key, words, rows[count][0])
+    columns = _columns(table, contents, heading[0], lines[0][0]) if rows and count else []
+    for at, cells in rows[:count] if columns else []:
+        if len(cells) < len(heading[0]):
+            words = (
+                f"a row of {len(cells)} values under {len(heading[0])} columns; write - for none"
+            )
+            contents.problem(table.key, words, at)
+            continue
+        known, row = len(contents.problems), {}
+        for column, index in columns:
+            cell = unquote(cells[index]) if index < len(cells) else None
+            row[column.key] = _value(column, contents, table.key, at, cell)
+        if len(contents.problems) == known:
+            yield row | {"line": at}
+
+
+def _columns(
+    table: FormTable, contents: Contents, header: Sequence[str], line: int
+) -> list[tuple[Value, int]]:
+    """Columns of a table with their indices in its rows; none after noting what is wrong."""
+    indices = {name.lower(): k for k, name in enumerate(header)}
+    columns = {c.name.lower(): c for c in table.columns}
+    missing = [c for name, c in columns.items() if name not in indices]
+    further = [name for name in header if name.lower() not in columns]
+    for name in () if table.further else further:
+        if hint := nearest(name, [c.name for c in missing]):
+            contents.problem(table.key, f"unknown column {name}; {hint}", line)
+            return []
+    if names := [c.name for c in missing if c.default is REQUIRED]:
+        text = f"the table of {table.name} has no column {', '.join(names)}"
+        contents.problem(table.key, text, line)
+        return []
+    chosen = [Value(n, n, table.further, default=None) for n in further if table.further]
+    return [(c, indices.get(c.name.lower(), len(indices))) for c in (*table.columns, *chosen)]

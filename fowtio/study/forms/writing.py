@@ -1,0 +1,134 @@
+"""Text of fowtio's input files, from the forms."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from fowtio.formats.openfast.edit import relative_path
+from fowtio.formats.openfast.input import TOKEN, unquote
+from fowtio.formats.text import read_lines
+from fowtio.study.forms.form import Contents, Form, FormTable, Value, scan
+
+
+def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
+    """Text of an input file.
+
+    Parameters
+    ----------
+    title : str
+        Second line of the file.
+    values : mapping
+        Values by key, in SI; tables as sequences of mappings. Values that are absent are left out.
+
+    Returns
+    -------
+    str
+        Reading it gives the values to 15 digits.
+    """
+    lines = [_rule(form.title), title]
+    for section, items in form.sections.items():
+        chosen = [item for item in items if item.key in values]
+        lines += [_rule(section)] if chosen else []
+        for item in chosen:
+            if isinstance(item, FormTable):
+                lines += _table(item, values[item.key])
+            else:
+                text = _written(item, values[item.key], "DEFAULT", quote=True)
+                lines.append(_line(text, item.name, item.help, item.kind.unit))
+    return "\n".join([*lines, f"END of {form.what}", ""])
+
+
+class EditedFile:
+    """A valid input file, as a copy for another folder that keeps its layout and comments."""
+
+    def __init__(self, form: Form, path: Path, folder: Path):
+        self._lines, contents = list(read_lines(path)), Contents(path, "")
+        self._given, origin = scan(form, self._lines, contents), relative_path(path.parent, folder)
+        self._removed: set[int] = set()
+
+        def move(value: Value, line: int, index: int, text: str) -> None:
+            if value.kind.path and text.lower() not in (*contents.blank, *value.kind.options):
+                self._set(line, index, f'"{(origin / text).as_posix()}"')
+
+        for name, (line, written) in self._given.items():
+            item = form.items()[name]
+            if isinstance(item, Value):
+                move(item, line, 0, written)
+                continue
+            header, _, rows = self._table(name)
+            for column in (c for c in item.columns if c.name.lower() in header):
+                index = header.index(column.name.lower())
+                for at, cells in rows:
+                    move(column, at, index, unquote(cells[index]))
+
+    def set_column(self, table: str, column: str, cells: Mapping[int, str]) -> None:
+        """Set the cells of all rows, by line number; a missing column is added."""
+        header, heading, _ = self._table(table.lower())
+        if column.lower() in header:
+            for line, text in cells.items():
+                self._set(line, header.index(column.lower()), text)
+            return
+        for line, text in (*zip(heading, (column, "(-)"), strict=False), *cells.items()):
+            old = self._lines[line - 1]
+            end = list(TOKEN.finditer(old.split("!")[0]))[: len(header)][-1].end()
+            self._lines[line - 1] = f"{old[:end]}  {text}{old[end:]}"
+
+    def remove_table(self, table: FormTable) -> None:
+        """Leave a table out of the text, if the file has it."""
+        if found := self._given.get(table.name.lower()):
+            _, heading, rows = self._table(table.name.lower())
+            self._removed |= {found[0], *heading, *(line for line, _ in rows)}
+
+    def with_table(self, table: FormTable, rows: Sequence[Mapping], comments: Sequence[str]) -> str:
+        """Return the text with a table replaced, or added below the title."""
+        count, *body = _table(table, rows)
+        new, start, end = [count, *(f"! {text}" for text in comments), *body], 2, 2
+        if found := self._given.get(table.name.lower()):
+            _, heading, old = self._table(table.name.lower())
+            start, end = found[0] - 1, max([found[0], *heading, *(line for line, _ in old)])
+        else:
+            new = [_rule(table.help.upper()), *new, "-" * 80]
+        kept = [(k, text) for k, text in enumerate(self._lines, 1) if k not in self._removed]
+        before, after = [t for k, t in kept if k <= start], [t for k, t in kept if k > end]
+        return "\n".join([*before, *new, *after, ""])
+
+    def _table(self, name: str) -> tuple[list[str], list[int], list[tuple[int, list[str]]]]:
+        """Column names, the lines of names and units, and line and cells of each row."""
+        count, lines = self._given.get(name, (0, ("0", [])))[1]
+        first = 1 + (len(lines) > 1 and lines[1][1][0].startswith("("))
+        header = [cell.lower() for _, cells in lines[:1] for cell in cells]
+        return header, [line for line, _ in lines[:first]], lines[first:][: int(float(count))]
+
+    def _set(self, line: int, index: int, text: str) -> None:
+        old = self._lines[line - 1]
+        start, end = list(TOKEN.finditer(old.split("!")[0]))[index].span()
+        self._lines[line - 1] = old[:start] + text + old[end:]
+
+
+def _rule(text: str) -> str:
+    return f"------- {text} ".ljust(80, "-")
+
+
+def _line(text: str, name: str, words: str, unit: str = "") -> str:
+    return f"{text:<12} {name:<14} - {words}" + (f" ({unit})" if unit else "")
+
+
+def _written(item: Value, value: Any, blank: str, *, quote: bool) -> str:
+    """Text of a value, in quotation marks where they are needed."""
+    text = blank if value is None else item.kind.write(value)
+    bare = not isinstance(value, (str, tuple)) and not (quote and value is None)
+    return text if " " not in text and (bare or not quote) else f'"{text}"'
+
+
+def _table(table: FormTable, rows: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Lines of a table: number of rows, names and units of the columns, aligned rows."""
+    columns = [c for c in table.columns if any(c.key in row for row in rows) or not rows]
+    cells = [[c.name for c in columns], [f"({c.kind.unit or '-'})" for c in columns]]
+    cells += [[_written(c, row.get(c.key), "-", quote=False) for c in columns] for row in rows]
+    widths = [max(len(row[k]) for row in cells) + 2 for k in range(len(columns))]
+    return [
+        _line(str(len(rows)), table.name, f"rows of the table of {table.help}"),
+        *("".join(c.ljust(w) for c, w in zip(row, widths, strict=True)).rstrip() for row in cells),
+    ]

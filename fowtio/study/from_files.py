@@ -1,0 +1,125 @@
+"""A study without a deck, for the files that a folder contains."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import suppress
+from math import isnan
+from pathlib import Path
+from typing import Any
+
+from fowtio.atomic import slug, write_file
+from fowtio.errors import FormatError, FowtioError
+from fowtio.formats.deck.turbine.elastodyn import ELASTODYN
+from fowtio.formats.format import Format
+from fowtio.formats.hydro.read import HYDRO_FORMATS
+from fowtio.formats.hydro.wamit import WAMIT_RADIATION
+from fowtio.formats.openfast.discon import DISCON
+from fowtio.formats.openfast.edit import relative_path
+from fowtio.formats.openfast.linearisation import has_free_generator
+from fowtio.formats.openfast.output import OPENFAST_OUT
+from fowtio.formats.registry import recognise
+from fowtio.study.building.parts import MOORINGS, missing_inputs
+from fowtio.study.forms.writing import form_text
+from fowtio.study.from_deck import TURBULENCE, find_linearisations, linearisation_rows, paths_below
+from fowtio.study.parts import Parts
+from fowtio.study.study_file import STUDY_FILE, LinearisationEntry, Study
+from fowtio.study.turbine.lin_files import LinFiles
+
+_SEA = {"spectrum": "jonswap", "significant_height": 2.0, "peak_period": 8.0, "heading": 0.0}
+
+
+def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, list[str]]:
+    """Write a study into a folder for the files in `location`; return it with notes.
+
+    Files are recognised by their content and are not copied. Values that they do not give are
+    written as UNKNOWN.
+
+    Raises
+    ------
+    FowtioError
+        The study exists, or no file is of use.
+    """
+    location, path = Path(location), Path(folder) / "study.fowt"
+    if path.exists():
+        raise FowtioError(f"{path} exists; name another folder")
+    entries, notes = find_linearisations(location, unknown=True)
+    formats, files = dict(_formats(location)), [LinFiles(entry) for entry in entries]
+    hydro = _chosen("HydroFile", formats, (WAMIT_RADIATION, *HYDRO_FORMATS), notes)
+    found = {"mooring": _chosen("MooringFile", formats, MOORINGS, notes)}
+    if not (entries or hydro or found["mooring"]):
+        expected = "a folder with linearisation (.lin), mooring or coefficient files"
+        raise FormatError(location, None, expected, "none")
+
+    def missing() -> dict[str, str]:
+        parts = Parts(mooring=found["mooring"], elastodyn=found.get("elastodyn"))
+        study = Study(path=path, title="", hydro=hydro, parts=parts, linearisations=entries)
+        return {problem.text.split()[0]: problem.text for problem in missing_inputs(study, files)}
+
+    if (needed := missing()).keys() & {"EDFile", "TowerHt", "NLin"}:
+        found["elastodyn"] = _chosen("EDFile", formats, (ELASTODYN,), notes)
+        needed = missing()
+    in_wind = [entry.files[0] for entry in entries if entry.wind_speed != 0]
+    if in_wind and all(map(has_free_generator, in_wind)):
+        found["controller"] = _chosen("ControllerFile", formats, (DISCON,), notes)
+    values = {k: relative_path(v, path.parent) for k, v in (found | {"hydro": hydro}).items() if v}
+    optional = ["AddBLin", "AddBQuad"]
+    if hydro is None:
+        optional += ["WtrDpth", "HydroVolume"]
+        notes.append("give WtrDpth and HydroVolume too, unless the HydroFile states them")
+    if "controller" in found.keys() - values.keys():
+        optional.append("ControllerFile")
+        notes.append("the generator is free; to close the loop, name a DISCON.IN as ControllerFile")
+    write_file(path, _text(location.resolve().name, values, entries, needed, optional, path.parent))
+    notes.append("all load cases have Hs 2 m and Tp 8 s; change them")
+    notes.append("the platform has no viscous damping yet; give NMembers, AddBQuad or AddBLin")
+    if records := [file for file, kind in formats.items() if kind is OPENFAST_OUT]:
+        notes.append(f"to validate against records such as {records[0]}, add table NRef")
+    return path, [*notes, *needed.values()]
+
+
+def _formats(location: Path) -> Iterator[tuple[Path, Format]]:
+    for path in paths_below(location, "*"):
+        if path.suffix != ".lin":
+            with suppress(FormatError):
+                yield path, recognise(path)
+
+
+def _chosen(
+    name: str, formats: Mapping[Path, Format], wanted: Collection[Format], notes: list[str]
+) -> Path | None:
+    """Return the first file in the order of the wanted formats, and note the others."""
+    paths = [path for kind in wanted for path, own in formats.items() if own is kind]
+    if not paths:
+        return None
+    others = f"; not used: {', '.join(map(str, paths[1:]))}" if paths[1:] else ""
+    notes.append(f"{name}: {paths[0]}, {formats[paths[0]].name}{others}")
+    return paths[0].with_suffix("") if formats[paths[0]] is WAMIT_RADIATION else paths[0]
+
+
+def _text(
+    title: str,
+    found: Mapping[str, Path],
+    entries: tuple[LinearisationEntry, ...],
+    needed: Collection[str],
+    optional: Collection[str],
+    folder: Path,
+) -> str:
+    known = {item.name: item.key for item in STUDY_FILE.items().values()}
+    names = [name for name in (*needed, *optional) if name in known]
+    values: dict[str, Any] = {**dict.fromkeys(known[name] for name in names), **found}
+    values |= {"members": [], "linearisations": linearisation_rows(entries, folder)}
+    values["states"] = [
+        {"name": f"wind_{name}", "wind_speed": speed, **_SEA}
+        | {"turbulence": TURBULENCE if speed else None}
+        for name, speed in [(_name(entry), entry.wind_speed) for entry in entries] or [("0", 0.0)]
+    ]
+    text = form_text(STUDY_FILE, f"Floating turbine from the folder {title}", values)
+    text = re.sub(r"(?m)^((?:wind_\S+ +)?)nan {1,5}", r"\1UNKNOWN ", text)
+    return re.sub(rf'"DEFAULT"(?= +({"|".join(needed)}) +-)', "UNKNOWN  ", text)
+
+
+def _name(entry: LinearisationEntry) -> str:
+    """Return the wind speed for the name of a load case, or the file's name if it is unknown."""
+    return slug(entry.files[0].stem if isnan(entry.wind_speed) else f"{entry.wind_speed:g}")

@@ -1,0 +1,1 @@
+"""The hull file, and the panel meshes of its hull."""

@@ -1,0 +1,366 @@
+"""Panel meshes of the hull families and of mesh files."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import FormatError, ModelError, install_hint
+from fowtio.formats.mesh import is_mesh, read_mesh
+from fowtio.study.hull.file import HullFile
+from fowtio.study.hull.panels import (
+    WATERLINE_POWER,
+    HullMesh,
+    box,
+    box_lid,
+    lid_disc,
+    revolved,
+    tube,
+)
+from model.sizing.hull import Hull
+
+SUNK_DECK = 0.05  # m
+
+SIXTH = (2 * np.pi / 3, np.pi)
+HALF = (0.0, np.pi)
+QUARTER = (0.0, np.pi / 2)
+
+
+def hull_meshes(file: HullFile, omega: float = 1.0) -> list[HullMesh]:
+    """Return the coarse and the fine `panel_mesh` of a hull file, or the mesh of a mesh file."""
+    if file.hull is None:
+        return [_file_mesh(file.path.parent / file.shape["file"], file.shape.get("scale", 1.0))]
+    panels = {"size": file.bem["panel_size"], "around": file.bem["around"], "braces": file.braced}
+    return [panel_mesh(file.hull, refine=k, omega=omega, **panels) for k in (1, 2)]
+
+
+def panel_mesh(
+    hull: Hull,
+    *,
+    size: float = 4.0,
+    around: int = 16,
+    refine: int = 1,
+    braces: bool = True,
+    omega: float = 1.0,
+) -> HullMesh:
+    """Return the mesh of the wetted members, with the symmetry of the hull's family.
+
+    Parameters
+    ----------
+    size, around, refine
+        As in `revolved`.
+    braces : bool
+        Whether circular pontoons and braces are included.
+    omega : float
+        Frequency [rad/s]. At infinity the Green function vanishes at still water, so a deck that
+        closes a moonpool there is lowered by SUNK_DECK.
+
+    Raises
+    ------
+    ValueError
+        If the hull belongs to no family, so that its symmetry is unknown.
+    """
+    if not hull.family:
+        raise ValueError("only hulls of model.sizing.families can be meshed; use a mesh file")
+    if hull.family == "semi":
+        return semi_mesh(hull, braces=braces, size=size, around=around, refine=refine)
+    if sides := hull.members[0].sides:
+        moonpool, cap = 0.0, None
+        for member in hull.members:
+            if member.hole and member.sides:
+                moonpool, cap = member.sides[0], None if member.pierces else -float(member.end[2])
+        cap = SUNK_DECK if cap == 0 and np.isinf(omega) else cap
+        return barge_mesh(*sides, hull.draft, moonpool=moonpool, cap=cap, size=size, refine=refine)
+    column = spar_mesh(_profile(hull, (0.0, 0.0)), size=size, around=around, refine=refine)
+    pontoons = _radial_pontoons(hull, refine, *_brace_panels(size, around)) if braces else []
+    return replace(column, part=np.concatenate([column.part, *pontoons]))
+
+
+def _profile(hull: Hull, centre: tuple[float, float]) -> list[tuple[float, float]]:
+    """Return radius and elevation of the corners of the members on a vertical axis, downwards."""
+    stack = [m for m in hull.wetted if m.upright and np.allclose(m.start[:2], centre)]
+    corners = []
+    for member in sorted(stack, key=lambda m: -m.start[2]):
+        lower, upper = member.diameters
+        corners += [(upper / 2, member.end[2]), (lower / 2, member.start[2])]
+    return list(dict.fromkeys([*corners, (0.0, corners[-1][1])]))
+
+
+def _file_mesh(path: Path, scale: float = 1.0) -> HullMesh:
+    """Return the wetted part of a mesh file with a lid.
+
+    Parameters
+    ----------
+    path : Path
+        GDF, Nemoh or STL, or another format that Capytaine reads, such as MSH.
+    scale : float
+        Factor on its lengths.
+
+    Raises
+    ------
+    FormatError
+        When the file cannot be read or has no panels below still water.
+    """
+    cpt = load_capytaine()
+    if not path.is_file():
+        raise FormatError(path, expected="a mesh file", found="nothing there")
+    if is_mesh(path):
+        faces = [list(dict.fromkeys(map(tuple, panel))) for panel in read_mesh(path).tolist()]
+        mesh = cpt.Mesh.from_list_of_faces([face for face in faces if len(face) > 2])
+    else:
+        mesh = _other_mesh(path)
+    wet = mesh.immersed_part()
+    if not wet.nb_faces:
+        raise FormatError(
+            path,
+            expected="panels below still water (z < 0)",
+            found=f"{mesh.nb_faces} panels, none of them wet",
+        )
+    panels = [
+        np.asarray(m.vertices)[np.asarray(m.faces)] * scale for m in (wet, wet.generate_lid())
+    ]
+    return HullMesh(part=panels[0], lid=panels[1], symmetry="none")
+
+
+def _other_mesh(path: Path):
+    """Read a mesh with Capytaine."""
+    is_gmsh = path.suffix.lower() == ".msh"
+    try:
+        mesh = load_capytaine().load_mesh(_gmsh(path) if is_gmsh else str(path))
+    except Exception as error:
+        remedy = f"This format needs meshio: {install_hint('bem')}"
+        raise FormatError(
+            path,
+            expected="a mesh that Capytaine reads",
+            found=f"{type(error).__name__}: {error}",
+            hint=remedy if isinstance(error, ImportError) else "",
+        ) from None
+    return mesh.merged() if hasattr(mesh, "merged") else mesh
+
+
+def _gmsh(path: Path):
+    """Read a Gmsh mesh; Capytaine 3.0 passes meshio a format name that it does not know."""
+    import meshio
+
+    return meshio.read(path)
+
+
+def closed_form(file: HullFile) -> dict[str, float]:
+    """Return volume [m³], C33 [N/m] and C55 [N m/rad] of the members that are in the mesh.
+
+    The result is empty for a mesh file.
+    """
+    if file.hull is None:
+        return {}
+    hull = replace(
+        file.hull, members=tuple(m for m in file.hull.members if file.braced or m.upright)
+    )
+    stiffness = hull.hydrostatic_stiffness(file.bem["density"], file.bem["gravity"])
+    return {"volume": hull.volume, "C33": float(stiffness[2, 2]), "C55": float(stiffness[4, 4])}
+
+
+def semi_mesh(
+    hull: Hull,
+    *,
+    braces: bool = False,
+    size=6.0,
+    around: int = 12,
+    refine: int = 1,
+    power: float = WATERLINE_POWER,
+) -> HullMesh:
+    """Return the mesh of a semisubmersible with three columns, with three-fold and mirror symmetry.
+
+    Parameters
+    ----------
+    size : float or sequence of int
+        Size of the panels along the profile [m], or their numbers along column, plate top, plate
+        side and bottom.
+    around : int
+        Number of panels on a circle.
+    refine : int
+        Divides the sides of the panels.
+    power : float
+        How fine the columns are near still water, see `revolved`.
+    """
+    if len(hull.columns) != 4:
+        raise ValueError(f"the hull has {len(hull.columns) - 1} offset columns; the mesh takes 3")
+    (_, _, middle), (x, y, r), *_ = hull.waterline_circles
+    centre = (x, y)
+    profile, shaft = _profile(hull, centre), _profile(hull, (0.0, 0.0))
+    rings, inner, inner_around = 2, (size[0], 1) if np.ndim(size) else size, 6
+    if np.ndim(size) == 0:
+        rings = max(1, round(r / size))
+        inner_around = 6 * max(1, round(2 * np.pi * middle / size / 6))
+    parts = [
+        revolved(profile, size, around, power=power, refine=refine, centre=centre, sector=HALF),
+        revolved(shaft, inner, inner_around, power=power, refine=refine, sector=SIXTH),
+    ]
+    if braces:
+        panels = _brace_panels(size, around)
+        parts += [_brace(*brace, refine, *panels) for brace in _semi_braces(hull)]
+    lid = [
+        lid_disc(r, rings, around, refine=refine, centre=centre, sector=HALF),
+        lid_disc(middle, 1, inner_around, refine=refine, sector=SIXTH),
+    ]
+    return HullMesh(part=np.concatenate(parts), lid=np.concatenate(lid), symmetry="three-fold xz")
+
+
+def spar_mesh(profile, *, size=4.0, around: int = 16, refine: int = 1) -> HullMesh:
+    """Return the mesh of a body of revolution about the z axis, with two planes of symmetry.
+
+    Parameters
+    ----------
+    profile : (k, 2) array
+        Radius and elevation [m] from the waterline down; a disc closes one that does not end on the
+        axis.
+    size, around, refine
+        As in `revolved`.
+    """
+    profile = [tuple(p) for p in profile]
+    if profile[-1][0] > 0:
+        profile.append((0.0, profile[-1][1]))
+    rings = max(1, round(profile[0][0] / size)) if np.ndim(size) == 0 else max(1, around // 8)
+    lid = lid_disc(profile[0][0], rings, around, refine=refine, sector=QUARTER)
+    return HullMesh(
+        part=revolved(profile, size, around, refine=refine, sector=QUARTER),
+        lid=lid,
+        symmetry="xz yz",
+    )
+
+
+def barge_mesh(
+    length: float,
+    width: float,
+    draft: float,
+    *,
+    moonpool: float = 0.0,
+    cap: float | None = None,
+    size: float = 4.0,
+    refine: int = 1,
+) -> HullMesh:
+    """Return the mesh of a box barge, with two planes of symmetry.
+
+    Parameters
+    ----------
+    length, width, draft : float
+        [m]
+    moonpool : float
+        Side of a square moonpool [m], 0 for none.
+    cap : float, optional
+        Depth of a deck that closes the moonpool [m]. Under little water it needs panels as small as
+        the water is thin; at still water (0) it needs none.
+    size : float
+        Of the panels [m].
+    refine : int
+        Divides the sides of the panels.
+    """
+    shape = (length / 2, width / 2)
+    return HullMesh(
+        part=box(*shape, draft, size, refine=refine, moonpool=moonpool, cap=cap),
+        lid=box_lid(*shape, size, refine=refine, moonpool=0.0 if cap else moonpool),
+        symmetry="xz yz",
+    )
+
+
+def _semi_braces(
+    hull: Hull,
+) -> list[tuple[np.ndarray, np.ndarray, float, tuple, tuple, tuple | None]]:
+    """Return start, end, radius, side and end surfaces of the wet braces in a sixth of a hull.
+
+    They end on the columns' and plates' walls and at still water; their joints' small openings stay
+    in the walls.
+    """
+    walls = {m.name: ("wall", m.start[:2], m.diameter / 2) for m in hull.members}
+    central, outer = walls["central column"], walls["heave plate 1"]
+    half, whole = (-np.pi / 2, np.pi / 2), (0.0, 2 * np.pi)
+    out: list[tuple] = []
+    for member in hull.wetted:
+        if member.name.endswith("pontoons 1") or member.name == "cross braces 1":
+            start, end, radius = member.start, member.end, float(member.diameter) / 2
+            if "delta" in member.name:
+                start, end = start * [1, -1, 1], end * [1, -1, 1]
+                out.append((start, (start + end) / 2, radius, whole, outer, None))
+            else:
+                last = ("surface",) if abs(end[2]) < 1e-9 else outer
+                out.append((start, end, radius, half, central, last))
+    return out
+
+
+def _brace_panels(size, around: int) -> tuple[float, int]:
+    """Return panel length [m] and circumferential count of a brace, refined with the hull."""
+    return (min(3.0, 0.6 * size) if np.ndim(size) == 0 else 3.0), 2 * max(3, round(3 * around / 16))
+
+
+def _brace(
+    start, end, radius, side, first, last, refine: int, size: float, around: int
+) -> np.ndarray:
+    """Return the panels of one pontoon or brace between two surfaces."""
+    length = np.linalg.norm(end - start)
+
+    def trim(lines, direction):
+        reach = [
+            _reach(lines, direction, surface, nominal)
+            for surface, nominal in ((first, 0.0), (last, length))
+        ]
+        return np.stack(reach, axis=1)
+
+    along = refine * max(2, round(length / size))
+    return tube(start, end, radius, along, around * refine, side=side, trim=trim)
+
+
+def _reach(lines, direction, surface, nominal: float) -> np.ndarray:
+    """Return how far along lines (k, 3) a surface lies, nearest to a nominal distance [m]."""
+    if surface is None:
+        return np.full(len(lines), nominal)
+    if surface[0] == "surface":
+        return -lines[:, 2] / direction[2]
+    _, axis, radius = surface
+    flat = lines[:, :2] - axis
+    a, b = direction[:2] @ direction[:2], flat @ direction[:2]
+    root = np.sqrt(b**2 - a * (np.sum(flat**2, axis=1) - radius**2))
+    both = np.stack([(-b - root) / a, (-b + root) / a], axis=1)
+    return both[np.arange(len(lines)), np.argmin(np.abs(both - nominal), axis=1)]
+
+
+def _radial_pontoons(hull: Hull, refine: int, size: float, around: int) -> list[np.ndarray]:
+    """Return the panels of one quarter of the pontoons along ±x and ±y of a single column."""
+    pontoons = [m for m in hull.wetted if not m.upright]
+    if len(pontoons) not in (0, 4):
+        raise ValueError(f"the hull has {len(pontoons)} pontoons; the symmetric mesh takes 4")
+    sides, parts = ((np.pi / 2, 3 * np.pi / 2), (-np.pi / 2, np.pi / 2)), []
+    for m, side in zip(pontoons, sides, strict=False):
+        wall, radius = ("wall", np.zeros(2), np.hypot(*m.start[:2])), m.diameter / 2
+        parts.append(_brace(m.start, m.end, radius, side, wall, None, refine, size, around))
+        parts.append(_cap(m.end, (m.end - m.start) / m.length, radius, side, refine, around // 2))
+    return parts
+
+
+def _cap(centre, direction, radius: float, side, refine: int, around: int) -> np.ndarray:
+    """Return the half disc that closes a pontoon's free end."""
+    right = np.cross(direction, [0.0, 0.0, 1.0])
+    upper = np.cross(right, direction)
+    angle = np.linspace(side[0], side[1], around * refine + 1)
+    step = angle[1] - angle[0]
+    rings = radius * np.sqrt(step / np.sin(step)) * np.linspace(1.0, 0.0, refine + 1)
+    points = centre + rings[:, None, None] * (
+        np.cos(angle)[:, None] * right + np.sin(angle)[:, None] * upper
+    )
+    lower, inner = points[:-1], points[1:]
+    return np.stack([inner[:, :-1], lower[:, :-1], lower[:, 1:], inner[:, 1:]], axis=2).reshape(
+        -1, 4, 3
+    )
+
+
+def load_capytaine():
+    """Return the module capytaine without its log; raise ModelError when it is not installed."""
+    try:
+        import capytaine
+    except ImportError as error:
+        raise ModelError(
+            "the boundary-element solver needs Capytaine, which is not installed: "
+            + install_hint("bem")
+        ) from error
+    capytaine.set_logging("ERROR")
+    return capytaine

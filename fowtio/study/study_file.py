@@ -1,0 +1,610 @@
+"""Study file (.fowt): deck, turbine, load cases, options and references."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from itertools import compress, pairwise
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from fowtio.analysis.load_case import SAME_SPEED, LoadCase
+from fowtio.analysis.model import ALL_DOFS, WIND_SPECTRA
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.farm import FARM_SUFFIX
+from fowtio.formats.deck.qtf import DRIFT_USES, SURFACE_DRAG
+from fowtio.formats.hydro.wamit import FREQUENCIES
+from fowtio.formats.openfast.linearisation import has_free_generator
+from fowtio.formats.text import find_paths
+from fowtio.formats.turbine_table import read_turbine_table
+from fowtio.study.farm import FARM, FarmLayout, deck_layout, read_layout
+from fowtio.study.forms.form import (
+    Contents,
+    Form,
+    FormTable,
+    Value,
+    defaults_of,
+    entries,
+    entry,
+    read_form,
+)
+from fowtio.study.forms.kinds import (
+    FILE,
+    FILES,
+    FLAG,
+    TEXT,
+    Kind,
+    choice,
+    nearest,
+    number,
+    numbers,
+    opened,
+)
+from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, parse_load_cases, read_columns
+from fowtio.study.parts import (
+    COEFFICIENTS,
+    GEOMETRY,
+    MATRIX,
+    MEMBERS,
+    ROTOR,
+    Coefficient,
+    Parts,
+    RotorEntry,
+    read_geometry,
+    read_members,
+    rotor_entry,
+)
+from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, read_references
+from model.conventions import PLATFORM_DOFS
+from model.describe import brief_repr
+from model.dynamics.settings import DEL_METHODS, MINIMUM_COUNTS, Settings
+from model.hydro.coefficients import LOW_FREQUENCY
+from model.hydro.drag.linearisation import DRAG_MODELS
+from model.loads.sections import ExtraOutputs
+from model.turbine.linearisation.table import TurbineTable
+from model.turbine.structure.blade import BLADE_DOFS
+from model.turbine.structure.tower import TOWER_MODES
+
+MASS_SOURCES = ("auto", "lin", "deck")
+IMAGES = {".png": "png", ".jpg": "jpeg", ".jpeg": "jpeg", ".svg": "svg+xml"}
+"""Types of images by suffix."""
+_DOFS = (
+    *PLATFORM_DOFS,
+    *TOWER_MODES,
+    *BLADE_DOFS,
+    "drivetrain",
+    "generator_azimuth",
+    "nacelle_yaw",
+)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TurbineEntry:
+    """Matrices of the turbine by wind speed."""
+
+    path: Path
+    table: TurbineTable
+
+
+def _read_stem(written: str, folder: Path) -> Path:
+    """File, folder or common stem of a set of files."""
+    name = written.replace("\\", "/")
+    if paths := find_paths(folder, name):
+        return paths[0]
+    if files := find_paths(folder, f"{name}.*"):
+        return files[0].with_name(files[0].name[: len(Path(name).name)])
+    raise ValueError(f"neither {folder / name} nor {folder / name}.* exists")
+
+
+def _read_dofs(written: str, folder: Path) -> tuple[str, ...]:
+    if written in ("6", "7"):
+        return PLATFORM_DOFS + TOWER_MODES[: int(written) - 6]
+    names = tuple(written.replace(",", " ").split())
+    if names == ALL_DOFS:
+        return ALL_DOFS
+    for name in names:
+        if name not in _DOFS:
+            raise ValueError(nearest(name, _DOFS) or f"known names are {', '.join(_DOFS)}")
+    if len(set(names)) < len(names):
+        raise ValueError("name each degree of freedom once")
+    if not set(names) & set(PLATFORM_DOFS):
+        raise ValueError("name at least one platform motion")
+    return names
+
+
+def _read_points(written: str, folder: Path) -> tuple[tuple[float, ...], ...]:
+    points = tuple(numbers().read(part, folder) for part in written.split(";"))
+    if any(len(point) != 3 for point in points):
+        raise ValueError
+    return points
+
+
+def _read_frequencies(path: Path) -> tuple[float, ...]:
+    """Frequencies [Hz] of a file."""
+    (found,) = read_columns(path, "one frequency (Hz)", 1)
+    if len(found) < 10 or np.any(np.diff(found, prepend=0.0) <= 0):
+        raise FormatError(path, expected="10 or more frequencies (Hz), above 0 and ascending")
+    return tuple(found.tolist())
+
+
+def _read_logo(written: str, folder: Path) -> Path:
+    path = FILE.read(written, folder)
+    if path.suffix.lower() not in IMAGES:
+        raise ValueError(f"known are {', '.join(IMAGES)}")
+    return path
+
+
+_STEM = Kind(expected="existing files", read=_read_stem, write=FILE.write, path=True)
+_DOF_NAMES = Kind(expected="6, 7, all or names of degrees of freedom", read=_read_dofs)
+_POINTS = Kind(
+    expected='points "x y z; x y z"',
+    read=_read_points,
+    write=lambda points: "; ".join(" ".join(f"{v:.10g}" for v in p) for p in points),
+    unit="m",
+)
+_FREQUENCIES = opened(_read_frequencies, "a file with one frequency (Hz) in a line")
+_MATRICES = opened(lambda path: TurbineEntry(path=path, table=read_turbine_table(path)))
+_HZ = number("Hz", above=0)
+_COUNTS = {key: number(whole=True, minimum=minimum) for key, minimum in MINIMUM_COUNTS.items()}
+_NFREQ = number(whole=True, minimum=MINIMUM_COUNTS["frequency_count"], maximum=20000)
+_DRAG, _LOW, _SPECTRUM = choice(DRAG_MODELS), choice(LOW_FREQUENCY), choice(WIND_SPECTRA)
+_AVERAGING, _INPUTS = choice(("rotor", "point")), choice(("rotor", "blades"))
+_DRIFT, _LINES = choice((*DRIFT_USES, "members")), choice(("deck", "dynamic", "quasi_static"))
+_SURFACE = choice(SURFACE_DRAG)
+_LOGO = Kind(
+    expected="an existing PNG, JPEG or SVG image", read=_read_logo, write=FILE.write, path=True
+)
+_ROTOR_LOADS, _INFLOW = choice(("blades", "table")), choice(("deck", "dynamic", "equilibrium"))
+_CONTENTS = choice(("auto", "turbine", "dry", "system"))
+_CLASS, _MASS = choice(("i", "ii", "iii")), choice(MASS_SOURCES)
+
+
+@dataclass(frozen=True, kw_only=True)
+class LinearisationEntry:
+    """Linearisation files of one operating point, and their line in the study file."""
+
+    wind_speed: float = entry("WindSpeed", number("m/s"), "wind speed at hub height; 0: parked")
+    files: tuple[Path, ...] = entry("LinFiles", FILES, "linearisation files of all azimuths")
+    deck: Path | None = entry("LinDeck", FILE, "deck that made them, if it is available", None)
+    mass: str = entry(
+        "MassMatrix", _MASS, "deck: from ElastoDyn, even if the files give it", "auto"
+    )
+    contents: str = entry(
+        "Contents", _CONTENTS, "without LinDeck: turbine alone, dry floater or whole system", "auto"
+    )
+    damping: np.ndarray | None = entry(
+        "LinDamping", MATRIX, "without LinDeck: AddBLin of the linearised model; -: detected", None
+    )
+    thrust: float | None = entry(
+        "Thrust", number("N"), "mean aerodynamic thrust; -: from the outputs of the files", None
+    )
+    line: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class Options:
+    """Modelling options of a study; the numerical choices are its `Settings`."""
+
+    drag_model: str = entry("DragModel", _DRAG, "linearisation of quadratic drag", "third_order")
+    low_frequency_excitation: str = entry(
+        "LowFreqExctn", _LOW, "wave excitation below the lowest frequency of the data", "hold"
+    )
+    wave_drift: str = entry(
+        "WaveDrift",
+        _DRIFT,
+        "highest level of second-order wave forces to use; members: QTF estimated from members",
+        "full",
+    )
+    surface_drag: str = entry(
+        "SurfaceDrag",
+        _SURFACE,
+        "mean and low-frequency drag above still water; deck: if it has wave stretching",
+        "deck",
+    )
+    line_dynamics: str = entry(
+        "LineDynamics",
+        _LINES,
+        "dynamic or quasi-static mooring; deck: dynamic with a MoorDyn file",
+        "deck",
+    )
+    cable_tension: float | None = entry(
+        "CableTension", number("N", above=0), "maximum allowed tension of power cables", None
+    )
+    cable_radius: float | None = entry(
+        "CableRadius", number("m", above=0), "minimum allowed bend radius of power cables", None
+    )
+    wind_spectrum: str = entry("WindSpectrum", _SPECTRUM, "spectrum of the turbulence", "kaimal")
+    wind_averaging: str = entry(
+        "WindAveraging",
+        _AVERAGING,
+        "rotationally sampled turbulence, or that of one point",
+        "rotor",
+    )
+    wind_inputs: str = entry(
+        "WindInputs",
+        _INPUTS,
+        "wind gradients by theory, or by the blade inputs of linearisations",
+        "rotor",
+    )
+    rotor_loads: str = entry(
+        "RotorLoads",
+        _ROTOR_LOADS,
+        "with a controller: thrust and torque by AeroDyn's blades, or by the controller's rotor"
+        " table",
+        "blades",
+    )
+    inflow: str = entry(
+        "Inflow",
+        _INFLOW,
+        "in closed loop: dynamic inflow or equilibrium wake; deck: as in AeroDyn, or else dynamic",
+        "deck",
+    )
+    wind_class: str = entry(
+        "WindClass", _CLASS, "IEC wind turbine class, for the extreme turbulence model", "i"
+    )
+    extras: ExtraOutputs = field(default_factory=ExtraOutputs)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Commission:
+    """For whom and by whom a study is made, for the first page of its reports."""
+
+    client: str = entry("Client", TEXT, "client, on the first page of reports", "")
+    project: str = entry("Project", TEXT, "project, on the first page of reports", "")
+    revision: str = entry("Revision", TEXT, "revision of the reports", "")
+    author: str = entry("Author", TEXT, "author of the reports", "")
+    logo: Path | None = entry("Logo", _LOGO, "image on the first page of reports", None)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Study:
+    """Study of one floating turbine, or of a farm.
+
+    Attributes
+    ----------
+    path : Path
+        Study file, or primary file of a deck alone.
+    geometry : mapping
+        The dimensions of the turbine that the study gives, by the keys of `GEOMETRY`.
+    hydro_options : dict
+        Keyword arguments of `read_hydro` for the coefficient file.
+    linearisations : tuple of LinearisationEntry
+        In ascending order of wind speed.
+    states : tuple of LoadCase
+        Empty: the sea of the deck.
+    references, decays : tuple
+        Time series that `validate` compares with.
+    published : tuple
+        Mode and published natural period [s].
+    farm : FarmLayout or None
+        The floaters of a farm. The other attributes then apply to each of them.
+    """
+
+    path: Path
+    title: str
+    deck: Path | None = entry(
+        "Deck", FILE, "OpenFAST primary file (.fst); it gives what the study does not name", None
+    )
+    hydro: Path | None = entry(
+        "HydroFile", _STEM, "hydrodynamic coefficients; DEFAULT: those of the deck", None
+    )
+    drift_file: Path | None = entry(
+        "DriftFile", FILE, "second-order wave forces; DEFAULT: those that the deck asks for", None
+    )
+    dofs: tuple[str, ...] | None = entry(
+        "DOFs", _DOF_NAMES, "degrees of freedom; DEFAULT: those of the deck", None
+    )
+    turbine: TurbineEntry | None = entry(
+        "TurbineFile", _MATRICES, "matrices of the turbine at several wind speeds", None
+    )
+    hull: Path | None = entry(
+        "HullFile", FILE, "hull file or mesh (GDF, Nemoh, STL), for the drawings", None
+    )
+    thrust_table: Path | None = entry(
+        "ThrustTable", FILE, "rotor performance table for the thrust in turbulence", None
+    )
+    parts: Parts = field(default_factory=Parts)
+    geometry: Mapping[str, Any] = field(default_factory=dict)
+    hydro_options: dict[str, Any] = field(default_factory=dict)
+    linearisations: tuple[LinearisationEntry, ...] = ()
+    rotor: RotorEntry | None = None
+    states: tuple[LoadCase, ...] = ()
+    options: Options = field(default_factory=Options)
+    settings: Settings = field(default_factory=Settings)
+    references: tuple[Reference, ...] = ()
+    decays: tuple[DecayReference, ...] = ()
+    published: tuple[tuple[str, float], ...] = ()
+    commission: Commission = field(default_factory=Commission)
+    farm: FarmLayout | None = None
+
+    __repr__ = brief_repr
+
+    def require_one_floater(self) -> None:
+        """Raise ModelError for a farm."""
+        if self.farm is not None:
+            raise ModelError(
+                f"{self.path} describes a farm (NFloaters or a FAST.Farm deck), but this needs a "
+                "single floater. Only fowtio run, modes and check take a farm, and in Python "
+                "fowtio.build_farm and fowtio.analyse_farm."
+            )
+
+    def require_deck(self, purpose: str) -> Path:
+        """Return the deck, or raise ModelError that `purpose` (a noun phrase) needs one."""
+        self.require_one_floater()
+        if self.deck is None:
+            raise ModelError(
+                f"{self.path}: {purpose} needs an OpenFAST deck, but the study has none. "
+                "Name its primary file (.fst) as Deck."
+            )
+        return self.deck
+
+    @cached_property
+    def wind_speeds(self) -> tuple[float, ...]:
+        """Wind speeds above 0 [m/s] with a linearisation or matrices of the turbine, ascending.
+
+        Empty where linearisations with the generator free leave the turbine to the deck's
+        controller, in any wind.
+        """
+        speeds = {e.wind_speed for e in self.linearisations}
+        if self.turbine is not None:
+            speeds |= set(self.turbine.table.wind_speed.tolist())
+        elif _free_generator(self.linearisations) and _can_operate(
+            self.deck, self.parts.controller
+        ):
+            return ()
+        return tuple(sorted(s for s in speeds if s > 0))
+
+    def with_needed_linearisations(self) -> Study:
+        """Return the study without the linearisations on which its load cases do not depend.
+
+        Without a deck, or in closed loop, all of them determine the turbine.
+        """
+        if self.deck is None or self.parts.controller or not (self.states and self.wind_speeds):
+            return self
+        speeds = np.array([entry.wind_speed for entry in self.linearisations])
+        needed = np.zeros(len(speeds), dtype=bool)
+        for case in self.states:
+            distance = speeds - case.wind_speed
+            if (same := np.abs(distance) < SAME_SPEED).any():
+                needed |= same
+            elif case.wind_speed > 0:
+                below = distance[distance < 0].max(initial=-np.inf)
+                above = distance[distance > 0].min(initial=np.inf)
+                needed |= (distance == below) | (distance == above)
+        if not speeds[needed].any():  # without any in wind, the deck's controller would take over
+            needed |= speeds == speeds[speeds > 0].min(initial=np.inf)
+        return replace(self, linearisations=tuple(compress(self.linearisations, needed)))
+
+
+SETTINGS = defaults_of(
+    Settings,
+    Value("FreqMin", "frequency_low", _HZ, "lowest frequency; by default from the model"),
+    Value("FreqMax", "frequency_high", _HZ, "highest frequency; by default from the model"),
+    Value("NFreq", "frequency_count", _NFREQ, "number of frequencies of the grid"),
+    Value("FreqFile", "frequencies", _FREQUENCIES, "frequencies in place of the grid"),
+    Value("DragTol", "tolerance", number(above=0), "relative change that ends the iteration"),
+    Value("MaxIter", "max_iterations", _COUNTS["max_iterations"], "maximum number of iterations"),
+    Value(
+        "NRealisations",
+        "realisations",
+        _COUNTS["realisations"],
+        "wind records of the rotor simulation; by default from SamplingTol",
+    ),
+    Value(
+        "SamplingTol",
+        "sampling_tolerance",
+        number(above=0),
+        "relative sampling error of σ of thrust and speed",
+    ),
+    Value("StandardErrors", "standard_errors", FLAG, "also the sampling errors of all statistics"),
+    Value(
+        "WindGrid", "wind_grid", _COUNTS["wind_grid"], "points along each side of the wind field"
+    ),
+    Value("Seed", "seed", _COUNTS["seed"], "random seed of the closed-loop simulations"),
+    Value(
+        "Duration", "duration", number("s", above=0), "reference period of the expected extremes"
+    ),
+    Value("AllLockedRotors", "all_locked_rotors", FLAG, "also for load cases with Safety 0"),
+    Value("DELMethod", "del_method", choice(DEL_METHODS), "method of damage-equivalent loads"),
+)
+_EXTRAS = defaults_of(
+    ExtraOutputs,
+    Value("TowerSections", "tower_sections", numbers("m"), "heights of further tower loads"),
+    Value("ModalTowerLoads", "modal_tower_loads", FLAG, "also loads of the modal stiffness"),
+    Value("AnchorTensions", "anchor_tensions", FLAG, "also tensions at the anchors"),
+    Value("AirGapPoints", "air_gap_points", _POINTS, "points for the relative wave elevation"),
+)
+_HYDRO = tuple(
+    Value(name, f"hydro_{option}", kind, text, None)
+    for name, option, kind, text in (
+        ("HydroBody", "body", TEXT, "number or name of the body; all: joined rigidly"),
+        ("HydroRefPoint", "point", _POINTS, "reference point of each chosen body"),
+        ("HydroFrequency", "frequency", choice(FREQUENCIES), "first column of WAMIT or HAMS files"),
+        ("HydroULEN", "length", number("m", above=0), "length scale of WAMIT files; DEFAULT: 1"),
+        ("HydroVolume", "volume", numbers("m^3"), "displaced volume of each chosen body"),
+        ("HydroMass", "mass", numbers("kg"), "mass whose weight the file's stiffness includes"),
+        ("HydroCM", "centre", _POINTS, "centre of that mass"),
+        ("HydroRepair", "repair", FLAG, "replace unphysical coefficients; DEFAULT: True"),
+    )
+)
+_PERIODS = (
+    Value("Mode", "mode", choice(PLATFORM_DOFS + TOWER_MODES), "degree of freedom"),
+    Value("Period", "period", number("s", above=0), "natural period"),
+)
+_LINEARISATIONS = FormTable("NLin", "linearisations", "linearisations", entries(LinearisationEntry))
+STUDY_FILE = Form(
+    what="study file",
+    title="FOWTIO STUDY FILE",
+    suffix=".fowt",
+    hint="An OpenFAST primary file (.fst) is read too; fowtio init DIR writes a study file",
+    sections={
+        "MODEL": entries(Study) + ROTOR,
+        "PLATFORM AND MOORING": entries(Parts),
+        "COEFFICIENT FILE": _HYDRO,
+        "DRAG MEMBERS": (MEMBERS,),
+        "DAMPING AND DRAG COEFFICIENTS": (COEFFICIENTS,),
+        "LINEARISATIONS": (_LINEARISATIONS,),
+        "TURBINE GEOMETRY": GEOMETRY,
+        "LOAD CASES": (LOAD_CASES,),
+        "FARM": FARM,
+        "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
+        "PUBLISHED NATURAL PERIODS": (
+            FormTable("NPub", "published", "published periods", _PERIODS),
+        ),
+        "REFERENCES": REFERENCE_TABLES,
+        "REPORT": entries(Commission),
+    },
+)
+
+
+def load(path: str | Path) -> Study:
+    """Study of a file.
+
+    Parameters
+    ----------
+    path : str or Path
+        Study file (.fowt), or primary file (.fst, .fstf) of a deck alone.
+
+    Raises
+    ------
+    CaseError
+        With all problems of the file.
+    FormatError
+        The file does not exist or is no study file.
+
+    Examples
+    --------
+    >>> study = fowtio.load("my_study/oc4.fowt")
+    """
+    path = Path(path)
+    if path.suffix.lower() == ".fst":
+        return Study(path=path, title=path.stem, deck=path)
+    if path.suffix.lower() == FARM_SUFFIX:
+        layout = deck_layout(path)
+        return Study(path=path, title=path.stem, deck=layout.floaters[0].deck, farm=layout)
+    contents = read_form(STUDY_FILE, path)
+    farm = read_layout(contents)
+    linearisations = _linearisations(contents)
+    references, decays = read_references(contents)
+    cases, rotor = parse_load_cases(contents, contents["deck"]), rotor_entry(contents)
+    geometry, members = read_geometry(contents), read_members(contents)
+    coefficients = contents.rows("coefficients", Coefficient)
+    hydro_options = _hydro_options(contents)
+    _check_frequencies(contents)
+    _check_references(contents, [s.name for s in cases])
+    if rotor is None:
+        _check_wind_speeds(contents, cases, linearisations)
+    elif contents["turbine"] is not None:
+        text = "TurbineFile and RotorTable both give the turbine in wind; name one of them"
+        contents.problem("path", text)
+    if contents["controller"] and (rotor or contents["turbine"]):
+        text = "ControllerFile would have no effect beside RotorTable or TurbineFile; remove one"
+        contents.problem("controller", text)
+    contents.raise_problems()
+    return contents.make(
+        Study,
+        path=path,
+        title=contents.title,
+        parts=contents.make(Parts, members=members, coefficients=coefficients),
+        geometry=geometry,
+        hydro_options=hydro_options,
+        linearisations=linearisations,
+        states=cases,
+        options=contents.make(Options, extras=contents.make(ExtraOutputs)),
+        settings=contents.make(Settings),
+        references=references,
+        decays=decays,
+        rotor=rotor,
+        published=tuple((row["mode"], row["period"]) for row in contents["published"]),
+        commission=contents.make(Commission),
+        farm=farm,
+    )
+
+
+def _linearisations(contents: Contents) -> tuple[LinearisationEntry, ...]:
+    rows = contents.rows("linearisations", LinearisationEntry)
+    out = sorted(rows, key=lambda entry: entry.wind_speed)
+    for first, second in pairwise(out):
+        if second.wind_speed - first.wind_speed < SAME_SPEED:
+            text = f"two linearisations at {first.wind_speed:g} m/s"
+            contents.problem("linearisations", text, second.line)
+    return tuple(out)
+
+
+def _hydro_options(contents: Contents) -> dict[str, Any]:
+    given = [value for value in _HYDRO if contents[value.key] is not None]
+    for value in given if contents.sound("hydro") and contents["hydro"] is None else ():
+        if value.name != "HydroRepair":
+            contents.problem(value.key, f"{value.name} describes a HydroFile, but none is named")
+    options = {value.key.removeprefix("hydro_"): contents[value.key] for value in given}
+    weight = options.pop("mass", None), options.pop("centre", None)
+    if any(weight) and not all(weight):
+        contents.problem(
+            "hydro_mass" if weight[0] else "hydro_centre", "HydroMass and HydroCM belong together"
+        )
+    return options | {"weight": weight} if all(weight) else options
+
+
+def _check_frequencies(contents: Contents) -> None:
+    if contents.sound("frequency_low", "frequency_high"):
+        low, high = contents["frequency_low"], contents["frequency_high"]
+        if low and high and low >= high:
+            text = f"FreqMin {low:g} is not below FreqMax {high:g}"
+            contents.problem("frequency_low", text)
+
+
+def _check_references(contents: Contents, cases: Sequence[str]) -> None:
+    """Note references of load cases that the study does not name."""
+    for row in contents["references"] if cases and contents.sound("states") else ():
+        if row["state"] not in cases:
+            text = f"no load case {row['state']!r}; load cases are {', '.join(cases)}"
+            contents.problem("references", text, row["line"])
+
+
+def _can_operate(deck: Path | None, controller: Path | None) -> bool:
+    """Whether a deck gives the turbine in any wind, with a controller or at a fixed speed."""
+    try:
+        return deck is not None and (controller is not None or read_deck(deck).can_operate)
+    except FormatError:
+        return True  # `build` reports the error of the deck, which the load cases must not hide
+
+
+def _free_generator(linearisations: Sequence[LinearisationEntry]) -> bool:
+    """Whether the generator turns freely in all linearisations in wind, and there are some."""
+    files = [entry.files[0] for entry in linearisations if entry.wind_speed > 0]
+    return bool(files) and all(map(has_free_generator, files))
+
+
+def _check_wind_speeds(
+    contents: Contents, cases: Sequence[LoadCase], linearisations: Sequence[LinearisationEntry]
+) -> None:
+    """Note load cases at wind speeds for which the study does not give the turbine."""
+    if not contents.sound("linearisations", "turbine", "path"):
+        return
+    speeds = [row["wind_speed"] for row in contents["linearisations"] if row["wind_speed"] > 0]
+    table = contents["turbine"].table if contents["turbine"] else None
+    own = (not speeds or _free_generator(linearisations)) and table is None
+    if own and any(s.wind_speed for s in cases) and contents.sound("deck", "controller"):
+        by_table = not speeds and contents["controller"] and contents["elastodyn"]
+        if by_table or _can_operate(contents["deck"], contents["controller"]):
+            return
+    for case in cases:
+        speed = case.wind_speed
+        linearised = speeds and min(speeds) - SAME_SPEED <= speed <= max(speeds) + SAME_SPEED
+        if speed == 0 or case.parked or linearised or (table is not None and table.covers(speed)):
+            continue
+        if table is not None:
+            reason = f"{table.source} has data at {table.span}"
+        elif speeds:
+            reason = f"the linearisations are at {min(speeds):g} to {max(speeds):g} m/s"
+        else:
+            reason = (
+                "the study has no linearisation in wind, no TurbineFile and no RotorTable, and its "
+                "deck no controller of ROSCO with a rotor table"
+            )
+        text = f"load case {case.name!r} has a wind speed of {speed:g} m/s; {reason}"
+        contents.problem("states", text, case.line)

@@ -1,0 +1,1 @@
+"""The turbine of a study: from a deck, from linearisation files or from a rotor table."""

@@ -1,0 +1,213 @@
+"""The deck that made a linearisation: its agreement with the files, and its floater."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import Alert
+from fowtio.analysis.model import Model
+from fowtio.analysis.turbine.tabulated import with_structure
+from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.hydro import deck_hydro
+from fowtio.formats.deck.hydrodyn import HydroDyn
+from fowtio.study.study_file import LinearisationEntry
+from fowtio.study.turbine.lin_files import FAST7, SPEED_TOLERANCE, LinFiles
+from fowtio.study.turbine.structure import Below, KnownTurbine
+from model.conventions import PLATFORM_DOFS, move_matrix
+from model.dynamics.dofs import reindex
+from model.dynamics.force import ConstantMatrices
+from model.hydro.drag.elements import DragMembers, element_motion, linear_drag, resisted_directions
+from model.hydro.drag.linearisation import QuadraticDamping
+from model.hydro.strip.drag import drag_members
+from model.turbine.linearisation.mbc import mean_mass
+from model.turbine.linearisation.state_space import Linearisation
+from model.turbine.linearisation.turbine import SecondOrder, fixed_frame, second_order
+from model.turbine.structure.contributions import (
+    added_mass_contribution,
+    additional_contribution,
+    hydrostatic_contribution,
+    mooring_contribution,
+    platform_contribution,
+)
+from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
+from model.values import differences
+
+PITCH_TOLERANCE = 0.5  # deg
+ROTATION_STEP = np.radians(2.0)  # HydroDyn's perturbation of the rotational velocities
+
+
+def deck_alerts(files: LinFiles, deck: Deck) -> Iterator[Alert]:
+    """Yield alerts if the rotor speed or blade pitch of files is not that of their LinDeck.
+
+    Raises
+    ------
+    FormatError
+        The deck has other modules than the files, or a yawed nacelle.
+    """
+    first = files.records[0]
+    elastodyn = deck.elastodyn
+    _check_modules(first, deck)
+    if abs(yaw := np.degrees(deck.condition.nacelle_yaw)) > 1.0:  # a load case rotates the turbine
+        hint = "Linearise with nacelle and wind along x, and give WindDir in the study"
+        raise FormatError(elastodyn.path, None, "NacYaw 0", f"{yaw:g} deg", hint)
+    if files.entry.deck is None or "generator_azimuth" in first.state_dof:
+        return
+    remedy = "Name in LinDeck the deck that made the files."
+    name = elastodyn.path.name
+    speed, expected = np.array([first.rotor_speed, elastodyn.rotor_speed]) * 30 / np.pi
+    if abs(speed - expected) > SPEED_TOLERANCE * max(expected, 1.0):
+        yield files.warning(f"rotor speed {speed:.4g} rpm, in {name} at {expected:.4g} rpm", remedy)
+    pitch, expected = np.degrees([files.blade_pitch(elastodyn.blade_pitch), elastodyn.blade_pitch])
+    if abs(pitch - expected) > PITCH_TOLERANCE:
+        yield files.warning(f"blade pitch {pitch:.4g} deg, in {name} at {expected:.4g} deg", remedy)
+
+
+def _check_modules(record: Linearisation, lin_deck: Deck) -> None:
+    """Check that the modules that were linked are those of the deck."""
+    linked = {name.lower().split()[0] for name in record.modules}
+    if not linked or FAST7 in record.modules:
+        return
+    wanted = (
+        (("HydroDyn",), lin_deck.hydrodyn is not None),
+        (("MAP++", "MoorDyn"), lin_deck.mooring is not None),
+    )
+    for names, present in wanted:
+        there = any(name.lower() in linked for name in names)
+        if there != present:
+            has, not_ = ("was", "does not use it") if there else ("was not", "does")
+            raise FormatError(
+                record.source,
+                expected=f"the modules of {lin_deck.path}",
+                found=", ".join(record.modules),
+                hint=f"{' or '.join(names)} {has} linked, but the deck {not_}; "
+                "name in LinDeck the deck that made the file",
+            )
+
+
+def with_study_structure(
+    turbine: TurbineMatrices, linearised: TurbineStructure, study: TurbineStructure
+) -> tuple[TurbineMatrices, list[str]]:
+    """Exchange the tower properties and top masses of a LinDeck for the study's, and name them."""
+    tower = replace(
+        linearised.tower,
+        base_height=study.tower.base_height,
+        top_height=study.tower.top_height,
+        modes=study.tower.modes,
+    )
+    rotor = replace(study.rotor, hub_mass=linearised.rotor.hub_mass)
+    original = replace(study, tower=tower, nacelle=linearised.nacelle, rotor=rotor)
+    changed = list(differences(original, study))
+    return with_structure(turbine, original, study) if changed else turbine, changed
+
+
+def deck_second_order(records: Sequence[Linearisation], path: Path) -> SecondOrder:
+    """Return M, B and K of all that was linearised, with the mass of the deck that made the files.
+
+    Raises FormatError or ValueError if the deck does not match the files or gives no mass.
+    """
+    paths = tuple(Path(r.source) for r in records)
+    speed = records[0].wind_speed or 0.0
+    files = LinFiles(LinearisationEntry(wind_speed=speed, files=paths))
+    deck = read_deck(path)
+    _check_modules(files.records[0], deck)
+    structure = deck.elastodyn.structure
+    dofs = files.inputs.dofs
+    platform, *others = subtracted_parts(deck, np.zeros(6).tolist())
+    added = sum((part.mass for part in others), np.zeros((6, 6)))
+    reference = structure.reference_point
+    below = Below("system", move_matrix(platform.mass, reference), move_matrix(added, reference))
+    support = reindex(below.mass(files.inputs.point[:6]), PLATFORM_DOFS, dofs, 0, 1)
+    turbine = KnownTurbine(structure=structure, elastodyn=deck.elastodyn).masses(files)
+    mass = mean_mass(files.records, turbine, structure.rotor.blades) + support
+    return second_order(fixed_frame(files.records, structure.rotor.blades), mass)
+
+
+def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[ConstantMatrices, ...]:
+    """Parts of a linearised deck beside its turbine.
+
+    Parameters
+    ----------
+    offset : (6,) sequence
+        Position of the platform at the operating point [m, rad].
+
+    Returns
+    -------
+    tuple of Contribution
+        Platform, hydrostatics, infinite-frequency added mass, additional springs and dampers,
+        moorings, and what HydroDyn's linearisation adds.
+    """
+    platform = lin_deck.elastodyn.structure.platform
+    hydrodyn = lin_deck.hydrodyn
+    out = [platform_contribution(platform, lin_deck.gravity, lin_deck.elastodyn.path.name)]
+    if hydrodyn is not None:
+        name = hydrodyn.path.name
+        if hydrodyn.floats:
+            hydro = deck_hydro(lin_deck)
+            out += [hydrostatic_contribution(hydro, name), added_mass_contribution(hydro, name)]
+        springs = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
+        out.append(additional_contribution(*springs, name))
+        if lin_deck.has_drag:
+            drag = drag_members(hydrodyn.members, lin_deck.density)
+            out.append(_drag_of_finite_steps(drag, hydrodyn, lin_deck.depth, name))
+        if hydrodyn.fillings and not hydrodyn.input.has("NPropSetsCyl"):
+            out.append(_early_ballast(lin_deck, hydrodyn))
+    if lin_deck.mooring is not None and lin_deck.mooring_path is not None:
+        out.append(mooring_contribution(lin_deck.mooring, offset, lin_deck.mooring_path.name))
+    return tuple(out)
+
+
+def model_parts(model: Model, offset: Sequence[float]) -> tuple[ConstantMatrices, ...]:
+    """Return the `subtracted_parts` of a deck that has the platform and mooring of a model."""
+    source = "study"
+    return (
+        platform_contribution(model.platform, model.gravity, source),
+        hydrostatic_contribution(model.hydro, source),
+        added_mass_contribution(model.hydro, source),
+        _drag_of_finite_steps(model.drag, model, model.depth, source),
+        *([model.additional] if model.additional else []),
+        *([mooring_contribution(model.mooring, offset, source)] if model.mooring else []),
+    )
+
+
+def _drag_of_finite_steps(
+    members: DragMembers, floater: HydroDyn | Model, depth: float, source: str
+) -> ConstantMatrices:
+    """Damping that HydroDyn's finite velocity steps make of quadratic drag in still water."""
+    step = np.radians(0.02) * max(depth, 1.0) if np.isfinite(depth) else 0.0
+    quadratic = QuadraticDamping(floater.quadratic_damping, floater.quadratic_motion)
+    damping = quadratic.linear(
+        np.resize(np.repeat([step, ROTATION_STEP], 3), len(quadratic.matrix))
+    )
+    if len(members):
+        motion = element_motion(members, resisted_directions(members))
+        damping = damping + linear_drag(members, motion, step * np.eye(2))[0]
+    return ConstantMatrices(
+        "drag at HydroDyn's velocity step", PLATFORM_DOFS, source=source, damping=damping
+    )
+
+
+def _early_ballast(lin_deck: Deck, hydrodyn: HydroDyn) -> ConstantMatrices:
+    """What HydroDyn before OpenFAST 4.1 adds to the mass of filled members.
+
+    The inertia of each element about its own centre has the opposite sign there (corrected in
+    OpenFAST pull request 2646). Input files of those versions have no NPropSetsCyl.
+    """
+    inertia = np.zeros((3, 3))
+    for filling in hydrodyn.fillings:
+        for tank in filling.tanks:
+            length = tank.length * tank.fraction_below(filling.level)
+            axis = tank.frame[2]
+            diameter = np.mean(tank.diameters)
+            density = lin_deck.density if filling.density is None else filling.density
+            mass = density * np.pi / 4 * diameter**2 * length
+            inertia += mass * diameter**2 / 16 * (np.eye(3) + np.outer(axis, axis))
+    out = np.zeros((6, 6))
+    out[3:, 3:] = -2 * inertia
+    return ConstantMatrices(
+        "ballast's own inertia (as added mass)", PLATFORM_DOFS, source=hydrodyn.path.name, mass=out
+    )

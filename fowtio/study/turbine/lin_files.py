@@ -1,0 +1,209 @@
+"""The linearisation files of one wind speed, and what they tell without the deck that made them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.openfast.fast7 import read_records
+from fowtio.study.study_file import LinearisationEntry
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
+from model.turbine.linearisation.load_inputs import LoadInputs
+from model.turbine.linearisation.state_space import Linearisation
+from model.turbine.linearisation.turbine import (
+    PITCH_INPUT,
+    in_model_axes,
+    input_columns,
+    mechanical_dofs,
+    output_index,
+)
+
+FAST7 = "FAST v7"
+WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have four decimals
+SPEED_TOLERANCE = 0.02  # of the rotor speed; trimming leaves less
+_FROZEN = {"AD": "AeroDyn", "SrvD": "ServoDyn", "SD": "SubDyn"}  # by the prefix of their states
+
+
+@dataclass(frozen=True, eq=False)
+class LinFiles:
+    """A row of the table of linearisations. Its files are read when they are first needed."""
+
+    entry: LinearisationEntry
+
+    @cached_property
+    def records(self) -> list[Linearisation]:
+        """One record per azimuth, in the model's axes."""
+        return [in_model_axes(r, has_euler_angles(r)) for r in entry_records(self.entry)]
+
+    @cached_property
+    def inputs(self) -> LoadInputs:
+        """Degrees of freedom and load inputs of the first record."""
+        return LoadInputs(self.records[0])
+
+    @property
+    def name(self) -> str:
+        """A short name for messages."""
+        return span(self.entry.files)
+
+    @cached_property
+    def masses(self) -> list[np.ndarray]:
+        """The mass matrix of each record; empty if the files do not give it."""
+        if self.entry.mass == "deck":
+            return []
+        if self.inputs.complete:
+            return [LoadInputs(record).mass for record in self.records]
+        masses = [mass for mass in map(written_mass, self.records) if mass is not None]
+        if self.entry.mass == "lin" and not (masses or self.inputs.columns("ED Platform")):
+            hint = f"Set MassMatrix to auto, or use {self.advice('LinInputs = 2', 'MdlOrder 2')}"
+            expected = "a mass matrix or the load inputs that give it"
+            raise FormatError(self.records[0].source, expected=expected, hint=hint)
+        return masses
+
+    @property
+    def mass(self) -> np.ndarray | None:
+        """Mass matrix of the first record in `inputs.point`, if it is known; locked rows are 0."""
+        if not self.masses:
+            return None
+        return reindex(self.masses[0], self.inputs.dofs, PLATFORM_DOFS + self.inputs.modes, 0, 1)
+
+    @cached_property
+    def rounding(self) -> float:
+        """The relative rounding error of the accelerations."""
+        if "M" in self.records[0].jacobians:  # the reader has computed them from M, C and K
+            return 0.0
+        record = self.records[0]
+        dofs, positions, rates = mechanical_dofs(record)
+        # The conversion to the model's axes leaves these entries as they were written.
+        kept = [k for k, dof in enumerate(dofs) if dof not in PLATFORM_DOFS[3:]]
+        values = record.A[np.ix_(np.take(rates, kept), np.take(positions, kept))].ravel()
+        exact = (n for n in range(2, 16) if all(float(f"{v:.{n}e}") == v for v in values))
+        # Half a unit of the last digit, uniformly distributed, on a typical leading digit of 2
+        return 0.15 * 10.0 ** -next(exact, 16)
+
+    def blade_pitch(self, default: float) -> float:
+        """Return the blade pitch [rad] at the operating point, of an input or an output."""
+        record = self.records[0]
+        if columns := input_columns(record, f"{PITCH_INPUT}|ED Blade 1 pitch c|individual pitch"):
+            return float(record.input_point[columns[0]])
+        index = output_index(record, "Bld?Pitch1|PtchPMzc1")
+        return default if index is None else float(np.radians(record.output_point[index]))
+
+    @property
+    def shear(self) -> float:
+        """The exponent of the wind shear, zero if it is not among the inputs."""
+        columns = input_columns(self.records[0], ".*vertical power.law")
+        return float(np.nan_to_num(self.records[0].input_point[columns[0]])) if columns else 0.0
+
+    def advice(self, openfast: str, fast7: str) -> str:
+        """Return the advice for the program that wrote the files."""
+        return fast7 if self.links(FAST7) else openfast
+
+    def warning(self, text: str, remedy: str) -> Alert:
+        """Return an alert that begins with the name of the files."""
+        message = f"{self.name}: {text}."
+        return Alert(severity=WARNING, code="linearisation", message=message, remedy=remedy)
+
+    def links(self, *modules: str) -> bool:
+        """Return whether the header names one of these OpenFAST modules."""
+        return any(name.startswith(modules) for name in self.records[0].modules)
+
+    @property
+    def moored(self) -> bool:
+        """Whether a mooring module was linked."""
+        return self.links("MAP", "MoorDyn")
+
+
+def entry_records(entry: LinearisationEntry) -> list[Linearisation]:
+    """Return the records of all files as written, one per azimuth.
+
+    Raises
+    ------
+    FormatError
+        The files have BeamDyn's blades, another wind speed or several rotor speeds.
+    """
+    records = [record for path in entry.files for record in read_records(path)]
+    first = records[0]
+    if any(name.startswith("BeamDyn") for name in first.modules):
+        hint = "Linearise with CompElast 1"
+        raise FormatError(first.source, None, "blades of ElastoDyn", "BeamDyn", hint)
+    try:
+        mechanical_dofs(first)
+    except ValueError as error:
+        raise ModelError(str(error)) from None
+    for record in records:
+        speed = record.wind_speed
+        if speed is not None and abs(speed - entry.wind_speed) > WIND_TOLERANCE:
+            raise FormatError(
+                record.source,
+                expected=f"a linearisation at {entry.wind_speed:g} m/s, as in the study",
+                found=f"{speed:g} m/s in its header",
+                hint="Change WindSpeed or LinFiles in the table of NLin. With wind shear, RefHt of"
+                " InflowWind must be the hub height",
+            )
+        if abs(record.rotor_speed - first.rotor_speed) > SPEED_TOLERANCE * first.rotor_speed:
+            name = Path(first.source).name
+            raise FormatError(
+                record.source,
+                expected=f"{first.rotor_speed:g} rad/s, the rotor speed of {name}",
+                found=f"{record.rotor_speed:g} rad/s",
+                hint="LinFiles must match the files of one operating point only",
+            )
+    return records
+
+
+def written_mass(record: Linearisation) -> np.ndarray | None:
+    """Return the mass matrix of a second-order FAST v7 record, with the model's signs."""
+    if "M" not in record.jacobians:
+        return None
+    sign = np.array([-1.0 if d.startswith("tower_ss") else 1.0 for d in mechanical_dofs(record)[0]])
+    return sign[:, None] * record.jacobians["M"] * sign
+
+
+def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
+    """Yield alerts for omitted states, and for azimuths that do not average out."""
+    records = files.records
+    name = files.name
+    first = records[0]
+    prefixes = {state.split()[0] for state in first.state_names}
+    if frozen := [module for prefix, module in _FROZEN.items() if prefix in prefixes]:
+        yield Alert(
+            severity=WARNING,
+            code="linearisation",
+            message=f"{name}: the states of {' and '.join(frozen)} are held constant.",
+            remedy="Linearise without dynamic wake, unsteady aerofoils, dampers and SubDyn.",
+        )
+    left = abs(np.mean([np.exp(1j * blades * r.azimuth) for r in records]))
+    # OpenFAST misses an azimuth by a time step or two. One missing file leaves 1 / (files found).
+    if first.rotor_speed >= 0.01 and left >= min(0.1, 0.7 / len(records)):
+        what = "there is one azimuth" if len(records) == 1 else "azimuths are not equally spaced"
+        yield Alert(
+            severity=WARNING,
+            code="azimuths",
+            message=f"{name}: {what}, so the azimuth average retains periodic terms.",
+            remedy="Linearise at equal steps over a revolution, and name all files in LinFiles.",
+        )
+
+
+def has_euler_angles(record: Linearisation) -> bool:
+    """Return whether a record is of OpenFAST 4 or later, by its modules and inputs."""
+    return "SeaState" in record.modules or bool(input_columns(record, "AD Extended input"))
+
+
+def deck_beside(file: Path) -> Path | None:
+    """Return the primary file with the root name of a linearisation file, if it exists."""
+    path = file.with_name(file.name.split(".")[0] + ".fst")
+    return path if path.is_file() else None
+
+
+def span(files: Sequence[Path]) -> str:
+    """Return a short name of one or several files."""
+    if len(files) == 1:
+        return files[0].name
+    return f"{files[0].parent.name}/{files[0].name} to {files[-1].name} ({len(files)} azimuths)"

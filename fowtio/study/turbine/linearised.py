@@ -1,0 +1,703 @@
+"""The turbine of linearisation files, whatever else they contain.
+
+The separation from its support needs the masses, the damping and the mean load of the support
+wherever the tower-base loads are not outputs. The deck that made the files, or else the study,
+supplies candidates for them, and the files decide between these.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from itertools import combinations
+
+import numpy as np
+
+from fowtio.alerts import Alert
+from fowtio.analysis.turbine.turbulence import with_gradients
+from fowtio.analysis.turbine_point import TurbinePoint
+from fowtio.study.turbine.lin_files import FAST7, LinFiles, record_alerts
+from fowtio.study.turbine.structure import CONTENTS, Below, KnownTurbine, possible_masses
+from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass
+from model.dynamics.dofs import platform_rotation, reindex
+from model.dynamics.force import ConstantMatrices
+from model.turbine.linearisation import separation
+from model.turbine.linearisation.blade_inputs import sensitivity, wind_from_blade_inputs
+from model.turbine.linearisation.derivatives import PITCH, TORQUE, WIND, Derivatives
+from model.turbine.linearisation.load_inputs import TOWER_BASE_LOADS
+from model.turbine.linearisation.mbc import mean_mass
+from model.turbine.linearisation.mean_load import MeanLoads
+from model.turbine.linearisation.rotor import FreeRotor
+from model.turbine.linearisation.separation import Separation
+from model.turbine.linearisation.turbine import GENERATOR, fixed_frame, second_order
+from model.turbine.structure.frame import Frame, displaced_point
+from model.turbine.structure.tower import TOWER_MODES
+from model.turbine.structure.turbine import PitchInput, TurbineMatrices, mounted
+
+# Differences between mass matrices, relative to that of the turbine
+SAME_MASS = 0.02  # four digits of a whole floater leave 0.015
+MAX_MISFIT = 0.1  # of the support's mass, where it cannot be measured
+MAX_ADJUSTMENT = 0.35  # another tower under the same rotor; more is another turbine
+NEGLIGIBLE = 1e-3
+FLOATER_RTOL = 0.2  # of a stiffness; it changes a natural period by 10 %
+SLOWEST_HELD = 0.5  # rad/s; a softer degree of freedom cannot be condensed statically
+STEADY_BLADES = 3.0  # m/s² at their tips; an undeflected blade has 10 to 50
+PITCH_STEP = 0.01  # rad
+IDLING = 0.1  # rad/s
+WIND_RTOL = 0.25  # of a thrust or its derivative, between two ways to obtain it
+
+Floater = Callable[[Sequence[float]], Sequence[ConstantMatrices]]
+"""Returns the parts of a floater about the origin, the platform first, at an offset (6,)."""
+
+
+@dataclass(frozen=True, eq=False)
+class Candidates:
+    """What files may contain. Those at lower wind speeds add what they were found to contain.
+
+    Attributes
+    ----------
+    certain : bool
+        Whether `turbine` and `floater` are those of the deck that made the files.
+    """
+
+    turbine: KnownTurbine
+    floater: Floater
+    certain: bool = False
+    masses: list[Below] = field(default_factory=list)
+    damping: list[np.ndarray] = field(default_factory=list)
+
+
+@dataclass(frozen=True, eq=False)
+class LinearisedTurbine:
+    """The turbine in the files of one wind speed.
+
+    Its attributes raise ValueError if the study must add or correct something.
+
+    Attributes
+    ----------
+    by_blades : bool
+        Take the wind gradients and the rotational sampling from the blade node inputs.
+    """
+
+    files: LinFiles
+    candidates: Candidates
+    by_blades: bool = False
+    _notes: list[str | Alert] = field(default_factory=list, init=False)
+
+    @cached_property
+    def point(self) -> TurbinePoint:
+        """The turbine with rotor speed and blade pitch held, about its base at still water."""
+        turbine = self._matrices
+        if GENERATOR in turbine.dofs:
+            turbine = turbine.with_dofs(tuple(dof for dof in turbine.dofs if dof != GENERATOR))
+        removed = self._removed_parts()
+        contents = CONTENTS[self._masses[1].contents]
+        names = "; ".join(part.name for part in removed) or "nothing"
+        notes = [f"contains {contents}; removed: {names}", *self._notes]
+        notes += [*self._floater_alerts(), *self._wind_alerts()]
+        notes = [f"{self.files.name}: {n}" if isinstance(n, str) else n for n in notes]
+        notes += record_alerts(self.files, self._known.structure.rotor.blades)
+        return TurbinePoint(
+            matrices=turbine, notes=tuple(notes), subtracted_parts=removed, shear=self.files.shear
+        )
+
+    @cached_property
+    def rotor(self) -> FreeRotor:
+        """The turbine with its generator free, for a closed loop."""
+        derivatives = self._derivatives
+        turbine = self._matrices
+        needed = {
+            "a turning rotor with a free generator": turbine.rotor_speed
+            and GENERATOR in turbine.dofs,
+            "the blade pitch as an input": turbine.controls is not None,
+            "the generator torque as an input": derivatives.input_point(TORQUE) is not None,
+        }
+        if missing := [name for name, present in needed.items() if not present]:
+            advice = self.files.advice("LinInputs 1", "CntrlInpt 3,4")
+            raise ValueError(
+                f"a closed loop needs {' and '.join(missing)} in {self.files.name}; linearise with"
+                f" GenDOF True and {advice}"
+            )
+        if self._blades_accelerate and not self._has_blade_masses:
+            advice = self.files.advice(
+                "CalcSteady True, or name EDFile and leave MassMatrix at auto", "CalcStdy True"
+            )
+            raise ValueError(
+                f"the flexible blades in {self.files.name} are not in equilibrium, which distorts"
+                f" the effect of the blade pitch in a closed loop; linearise with {advice}"
+            )
+        by_torque = reindex(self._separation.forces[:, TORQUE], derivatives.dofs, turbine.dofs)
+        return FreeRotor(
+            turbine=turbine,
+            structure=self._known.structure,
+            by_torque=by_torque @ self._to_still_water.motion(turbine.dofs),
+            generator_torque=derivatives.input_point(TORQUE) or 0.0,
+            thrust=self._mean_load[1],
+        )
+
+    @property
+    def _known(self) -> KnownTurbine:
+        return self.candidates.turbine
+
+    @property
+    def _to_still_water(self) -> Frame:
+        return Frame((0.0, 0.0, float(self._known.structure.reference_point[2])))
+
+    @cached_property
+    def _parts(self) -> list[ConstantMatrices]:
+        """The parts of the candidate floater at the operating point, about the reference point."""
+        reference = self._known.structure.reference_point
+        offset = displaced_point(-reference, self.files.inputs.point[:6])[0]
+        origin = Frame(tuple(-reference))
+        return [replace(p, **origin.equations(p)) for p in self.candidates.floater(offset.tolist())]
+
+    # --- masses -----------------------------------------------------------------------------------
+
+    @cached_property
+    def _derivatives(self) -> Derivatives:
+        files = self.files
+        if files.entry.wind_speed and not {"surge", "pitch"} <= set(files.inputs.dofs):
+            raise ValueError(
+                f"{files.name} does not give the wind loads on the platform; linearise with"
+                " PtfmSgDOF and PtfmPDOF True"
+            )
+        mean = fixed_frame(files.records, self._known.structure.rotor.blades)
+        return Derivatives(mean, files.entry.wind_speed, files.rounding)
+
+    @cached_property
+    def _file_masses(self) -> list[np.ndarray]:
+        """The mass matrices of the records; empty if those of the study are to be used."""
+        files = self.files
+        # Load inputs give only combinations of the equations of flexible blades.
+        replaceable = self._known.elastodyn is not None and files.entry.mass == "auto"
+        if replaceable and files.inputs.complete and files.inputs.modes and self._blades.any():
+            return []
+        return files.masses
+
+    @cached_property
+    def _blades(self) -> np.ndarray:
+        """Whether each of the q degrees of freedom is a collective blade mode."""
+        return np.array([dof.endswith("_collective") for dof in self._derivatives.dofs])
+
+    @property
+    def _blades_accelerate(self) -> bool:
+        acceleration = self._derivatives.mean_acceleration
+        if acceleration is None:
+            return bool(self._blades.any())
+        return bool((np.abs(acceleration[self._blades]) > STEADY_BLADES).any())
+
+    @property
+    def _has_blade_masses(self) -> bool:
+        """Whether the inertia forces of the blades are known at any blade pitch."""
+        return not self._file_masses and self._derivatives.mean_acceleration is not None
+
+    @cached_property
+    def _masses(self) -> tuple[Separation, Below]:
+        """The files with the expected mass matrix of the turbine, and the masses below it."""
+        files = self._derivatives
+        dofs = files.rigid_dofs
+        r = len(files.rigid_dofs)
+        point = files.point[:r]
+        azimuth = self.files.records[0].azimuth
+        expected = self._known.mass(dofs, point, azimuth)
+        masses = self._file_masses or self._known.masses(self.files)
+        mass = mean_mass(self.files.records, masses, self._known.structure.rotor.blades)
+        mass = files.extended(mass, 0, 1)
+        locked = ~np.outer(files.free[:r], files.free[:r])
+        mass[:r, :r][locked] = expected[locked]
+        alone = Separation(
+            files=files,
+            structure=self._known.local,
+            mass=mass,
+            mass_slopes=self._known.mass_slopes(dofs, point, azimuth),
+            support_mass=np.zeros((6, 6)),
+        )
+        if self._file_masses:
+            support = mass[:6, :6] - expected[:6, :6]
+            if _relative_size(support, expected[:6, :6]) < SAME_MASS:
+                support = np.zeros((6, 6))
+            mass[:6, :6] -= support
+            below = self._named_mass(support, expected[0, 0])
+        else:
+            below = self._best_mass(alone)
+        declared = self.files.entry.contents
+        if declared not in ("auto", below.contents):
+            raise ValueError(
+                f"Contents is {declared}, but the mass in {self.files.name} is that of"
+                f" {CONTENTS[below.contents]}; set it to {below.contents} or auto"
+            )
+        return replace(alone, support_mass=below.mass(point[:6])), below
+
+    @cached_property
+    def _possible_masses(self) -> list[Below]:
+        """The masses of the floater, of earlier files, and of the platform in ElastoDyn's file."""
+        added = sum((part.mass for part in self._parts[1:]), np.zeros((6, 6)))
+        masses = possible_masses(self.files, self._parts[0].mass, added) + self.candidates.masses
+        if self._known.elastodyn is not None:
+            body = self._known.elastodyn.structure.platform
+            platform = rigid_mass(body.mass, body.centre, body.inertia)
+            platform = move_matrix(platform, self._known.structure.reference_point)
+            masses += possible_masses(self.files, platform, added)
+        return masses
+
+    def _named_mass(self, support: np.ndarray, turbine_mass: float) -> Below:
+        """Return the nearest candidate with a platform that makes up a measured mass (6, 6)."""
+        if support[0, 0] < MAX_MISFIT * turbine_mass:  # rounding errors, or a yaw inertia alone
+            return self._possible_masses[0]._replace(added=support)
+        point = self._derivatives.point[:6]
+        free = self._derivatives.free[:6]
+        # Added mass differs between the directions, whereas the mass of a platform does not.
+        isotropic = np.ptp(np.diag(support)[:3][free[:3]]) < NEGLIGIBLE * support[0, 0]
+        wet = [below for below in self._possible_masses if below.contents == "system"]
+        below = self._possible_masses[1] if isotropic or not wet else wet[0]
+        support = np.where(np.outer(free, free), support, below.mass(point))
+        turn = platform_rotation(PLATFORM_DOFS, self.files.inputs.axes)
+        below = below._replace(platform=turn.T @ (support - below.added) @ turn)
+        self.candidates.masses.append(below)
+        return below
+
+    def _best_mass(self, alone: Separation) -> Below:
+        """Return the candidate with which the elastic forces of the tower are internal."""
+        files = self.files
+        point = self._derivatives.point[:6]
+        if not files.inputs.modes:
+            return self._stated_mass()
+
+        def misfit(below: Below) -> float:
+            return replace(alone, support_mass=below.mass(point)).misfit
+
+        below = min(self._possible_masses, key=lambda b: max(misfit(b), SAME_MASS / 4))
+        if below.contents == "turbine" and misfit(below) < MAX_ADJUSTMENT:
+            return below  # the misfit is that of the turbine's mass, which is adjusted
+        if misfit(below) < SAME_MASS or alone.measured[[0, 4]].all():
+            return below
+        remedy = (
+            "Check the turbine, and for a whole floater PtfmMass, PtfmCM, PtfmIner and HydroFile."
+            f" Otherwise, linearise with {files.advice('LinInputs 2', 'MdlOrder 2')}, or with the"
+            " tower-base loads as outputs"
+        )
+        if misfit(below) > MAX_MISFIT:
+            raise ValueError(
+                f"{files.name} has no mass matrix, and fits that of the study's turbine neither"
+                f" alone nor with the platform. {remedy}"
+            )
+        text = (
+            f"the study's masses fit the files only within {misfit(below):.0%}, which changes the"
+            " natural periods of pitch and tower"
+        )
+        self._notes.append(files.warning(text, f"{remedy}."))
+        return below
+
+    def _stated_mass(self) -> Below:
+        """Return the masses below a rigid tower, which the accelerations do not reveal."""
+        wanted = self.files.entry.contents
+        if self.files.moored or (self.candidates.certain and wanted == "auto"):
+            wanted = "system" if self.files.links("HydroDyn", FAST7) else "dry"
+        for below in self._possible_masses:
+            if below.contents == wanted:
+                return below
+        possible = dict.fromkeys(below.contents for below in self._possible_masses)
+        raise ValueError(
+            f"Contents is {wanted}: {self.files.name} has neither a mass matrix nor a tower mode,"
+            f" so state what it contains ({', '.join(possible)})"
+        )
+
+    @cached_property
+    def _separation(self) -> Separation:
+        """The files with the mass matrix of the turbine that was linearised."""
+        expected = self._masses[0]
+        fitted = expected.with_fitted_mass()
+        r = len(self._derivatives.rigid_dofs)
+        if self._file_masses:  # their sum is known
+            change = fitted.mass[:6, :6] - expected.mass[:6, :6]
+            fitted = replace(fitted, support_mass=fitted.support_mass - change)
+        point = self._derivatives.point[:r]
+        known = self._known.mass(self._derivatives.rigid_dofs, point)
+        difference = _relative_size(fitted.mass[:r, :r] - known, known)
+        if difference > MAX_ADJUSTMENT:
+            raise ValueError(
+                f"the masses of the turbine in {self.files.name} differ from those of the study by"
+                f" {difference:.0%}; name the ElastoDyn input (EDFile) that made the files"
+            )
+        if difference > SAME_MASS and self._known.structure.rotor.blades > 2:
+            text = (
+                f"the masses of the linearised turbine differ from those of the study's by up to"
+                f" {difference:.0%}. Load cases with these files use the linearised turbine"
+            )
+            remedy = "Check that the files and ElastoDyn's input are of the same tower and rotor."
+            if self._known.elastodyn is None:
+                remedy = "If all files are of one turbine, their masses are uncertain; name EDFile."
+            self._notes.append(self.files.warning(text, remedy))
+        return fitted
+
+    # --- damping ----------------------------------------------------------------------------------
+
+    @cached_property
+    def _unseparated(self) -> TurbineMatrices:
+        """The equations, still with the support's damping in the rows that no output measures."""
+        separated = self._separation
+        files = self._derivatives
+        forces = separated.forces * files.free[:, None]
+        controls = None
+        if files.input_point(PITCH) is not None:
+            by_pitch = forces[:, PITCH] + self._inertia_by_pitch() * files.free
+            controls = PitchInput(self.files.blade_pitch(np.nan), by_pitch)
+        return TurbineMatrices(
+            dofs=files.dofs,
+            mass=separated.mass,
+            damping=-forces[:, files.velocities],
+            stiffness=separated.stiffness,
+            force=np.zeros(len(files.dofs)),
+            point=files.point,
+            wind_force=forces[:, WIND],
+            wind_speed=files.wind_speed,
+            rotor_speed=files.record.rotor_speed,
+            controls=controls,
+            source=self.files.name,
+        )
+
+    def _inertia_by_pitch(self) -> np.ndarray:
+        """Return the change (q,) of the inertia forces M a as the pitch turns the blade modes."""
+        files = self._derivatives
+        known = self._known
+        if not (self._blades_accelerate and self._has_blade_masses):
+            return np.zeros(len(files.dofs))
+        ahead, behind = (
+            mean_mass(
+                self.files.records, known.masses(self.files, step), known.structure.rotor.blades
+            )
+            for step in (PITCH_STEP, -PITCH_STEP)
+        )
+        return files.extended((ahead - behind) / (2 * PITCH_STEP), 0, 1) @ files.mean_acceleration
+
+    @cached_property
+    def _is_ill_conditioned(self) -> bool:
+        """Whether the files have four digits or fewer, and a tower without a mass below it."""
+        files = self.files
+        has_tower = {"surge", "tower_fa1"} <= set(files.inputs.dofs)
+        return has_tower and files.rounding >= 1e-4 and self._masses[1].contents == "turbine"
+
+    @cached_property
+    def _damping(self) -> np.ndarray:
+        """The damping (q, q) of the turbine alone."""
+        files = self._derivatives
+        separated = self._separation
+        damping = np.array(self._unseparated.damping)
+        r = len(files.rigid_dofs)
+        if self._is_ill_conditioned:
+            text = (
+                "four digits are too few for a turbine without a platform; its damping and the"
+                " stiffness of its tower are uncertain, and so are its masses without EDFile"
+            )
+            advice = self.files.advice("OutFmt ES17.9E3", "MdlOrder 2")
+            self._notes.append(self.files.warning(text, f"Linearise with {advice}."))
+        if files.wind_speed == 0:
+            self.candidates.damping.append(_symmetric(self._total_damping))
+            # In calm air, only gyroscopic terms involve the platform motions.
+            tower = damping[6:r, 6:r].copy()
+            damping[:r, :r] -= _symmetric(damping[:r, :r])
+            damping[6:r, 6:r] = tower
+        elif files.is_supported and self._is_ill_conditioned:
+            damping[:6, :6] = self._estimated_damping()
+            damping[6:r, [0, 4]] = damping[[0, 4], 6:r].T  # fore-aft damping is nearly symmetric
+        elif files.is_supported and not separated.measured[files.free[:6]].all():
+            damping[:6, :6] -= separated.unmeasured(self._support_damping())
+        return damping * np.outer(files.free, files.free)
+
+    @property
+    def _total_damping(self) -> np.ndarray:
+        """The damping (6, 6) of turbine and support in the platform motions."""
+        separated = self._separation
+        accelerations = self._derivatives.accelerations[:, self._derivatives.velocities][:, :6]
+        return -separated.mass[:6] @ accelerations - separated.support_mass @ accelerations[:6]
+
+    @cached_property
+    def _gust_force(self) -> np.ndarray:
+        """The load (6,) per m/s of wind that a motion of the rotor causes."""
+        turbine = self._unseparated
+        along = self._separation.hub.translation[0]
+        has_input = self._derivatives.input_point(WIND) is not None
+        # FAST v7's derivatives with respect to wind and to velocities differ by up to a half.
+        if "tower_fa1" in turbine.dofs and (self.files.links(FAST7) or not has_input):
+            return along[:6] * turbine.damping[0, 6] / along[6]
+        return turbine.wind_force[:6]
+
+    def _support_damping(self) -> np.ndarray:
+        """Return the candidate (6, 6) that leaves the damping of a rotor, or else an estimate."""
+        files = self.files
+        separated = self._separation
+        declared = self.files.entry.damping
+        terms = [part.damping for part in self._parts if part.damping.any()]
+        sums = [
+            sum(some, np.zeros((6, 6)))
+            for count in range(len(terms), -1, -1)
+            for some in combinations(terms, count)
+        ]
+        if self.candidates.certain and declared is None and not files.links(FAST7):
+            return sums[0]
+        total = self._unseparated.damping[:6, :6]
+        free = self._derivatives.free[:6]
+        for damping in [*self.candidates.damping, *sums] if declared is None else [declared]:
+            rest = total - separated.unmeasured(damping)
+            slope = self._gust_force[0] or rest[0, 0]
+            if separation.is_rotor_damping(rest, slope, self._known.local.hub_height, free):
+                return damping
+        estimate = self._total_damping - self._estimated_damping()
+        values = " ".join(f"{value:.3g}" for value in np.diag(estimate) * free)
+        if declared is not None:
+            raise ValueError(f"LinDamping is wrong: {files.name} has about {values}")
+        text = f"the damping below the tower is estimated as {values} (SI) and removed"
+        remedy = "For exact values, make all six tower-base loads outputs, or give LinDamping."
+        self._notes.append(
+            text if separated.measured[[0, 4]].all() else files.warning(text, remedy)
+        )
+        return total - self._estimated_damping()
+
+    def _estimated_damping(self) -> np.ndarray:
+        if not self._gust_force[0]:
+            raise ValueError(
+                f"LinDamping is missing or wrong: {self.files.name} has more damping than a rotor;"
+                " give the linear damping of the linearised platform"
+            )
+        total = self._unseparated.damping[:6, :6]
+        radius = self._known.local.rotor.diameter / 2
+        return separation.estimated_rotor_damping(total, self._gust_force, radius)
+
+    # --- mean loads -------------------------------------------------------------------------------
+
+    @cached_property
+    def _mean_loads(self) -> MeanLoads:
+        wind_force = self._unseparated.wind_force
+        if self._derivatives.input_point(WIND) is None:
+            wind_force = self._damping[:, 0]  # moving upwind is the same as more wind
+            text = "no wind input; the wind force follows from the surge damping"
+            if self._derivatives.wind_speed and self.files.links(FAST7):
+                text += ", which in FAST v7 can be only half of it, and so can responses to wind"
+                self._notes.append(self.files.warning(text, "Linearise with Disturbnc 1."))
+            elif self._derivatives.wind_speed:
+                self._notes.append(text)
+        return MeanLoads(
+            separation=self._separation,
+            damping=self._damping,
+            wind_force=wind_force,
+            support_force=self._support_force(),
+        )
+
+    def _support_force(self) -> np.ndarray | None:
+        """Return the load (6,) of everything but the tower on the platform, if it is known."""
+        below = self._masses[1]
+        point = self._derivatives.point[:6]
+        gravity = self._known.structure.gravity
+        if not self._derivatives.is_supported:
+            return -gravity * self._separation.support_mass[:, 2]
+        if below.contents != "system" and not self.candidates.certain:
+            return None
+        platform, *others = self._parts
+        weight = -gravity * Below("dry", platform.mass, np.zeros((6, 6))).mass(point)[:, 2]
+        return weight + sum(p.force - p.stiffness @ (point - p.point) for p in others)
+
+    @cached_property
+    def _mean_load(self) -> tuple[np.ndarray, float, float]:
+        """The generalised forces (q,) at the operating point, and the rotor's thrust and torque."""
+        loads = self._mean_loads
+        files = self._derivatives
+        balanced = np.zeros(6, bool)
+        if files.wind_speed == 0:
+            force = loads.force(0.0, 0.0, balanced)
+            force[:6] = loads.model[:6, 0]
+            return force, 0.0, 0.0
+        balanced = self._balanced_components()
+        surge = (loads.balance[0] - loads.model[0, 0]) / loads.model[0, 1]
+        thrusts = (self.files.entry.thrust, loads.rotor_thrust, loads.base_thrust)
+        thrust = _first_known(*thrusts, surge if balanced[0] else None)
+        if np.isnan(thrust):
+            thrust = self._estimated_thrust()
+        elif files.mean_acceleration is None or not (balanced | loads.separation.measured)[0]:
+            self._notes.append(
+                f"the mean loads are those of a thrust of {thrust / 1e3:.4g} kN, without the drag"
+                " of the tower and the moment of wind shear"
+            )
+        roll = (loads.balance[3] - loads.model[3] @ [1.0, thrust, 0.0]) / loads.model[3, 2]
+        torque = _first_known(loads.torque(thrust), roll if balanced[3] else None)
+        if np.isnan(torque):
+            self._notes.append("the mean rotor torque is omitted; make RotTorq an output")
+            torque = 0.0
+        return loads.force(thrust, torque, balanced), thrust, torque
+
+    def _balanced_components(self) -> np.ndarray:
+        """Return the loads (6,) that the equation of motion of the support gives reliably."""
+        loads = self._mean_loads
+        files = self._derivatives
+        if np.isnan(loads.balance).any():
+            return np.zeros(6, bool)
+        # In heave, a small error of the buoyancy would exceed the aerodynamic force.
+        components = files.free[:6] & (np.arange(6) != 2)
+        if self.candidates.certain or not files.is_supported:
+            return components
+        # The study's floater may differ from the linearised one. If it does not, the force that it
+        # resists acts at the hub, or a little lower with the drag of the tower.
+        aerodynamic = loads.balance - loads.model[:6, 0]
+        height = aerodynamic[4] / aerodynamic[0] / loads.model[4, 1] * loads.model[0, 1]
+        return components & np.isin(range(6), [0, 4]) & (0.85 < height < 1.1)
+
+    def _estimated_thrust(self) -> float:
+        """Return the thrust of FAST v7 files without a usable output, with a warning."""
+        files = self.files
+        thrust = self._mean_loads.thrust_from_slopes
+        outputs = files.advice(
+            f"{TOWER_BASE_LOADS[0]} and {TOWER_BASE_LOADS[4]} among the outputs",
+            "RotThrust among the outputs and, if the blades are flexible, CalcStdy True",
+        )
+        remedy = f"Give Thrust in table NLin, or linearise with {outputs}"
+        if not files.links(FAST7) or np.isnan(thrust):
+            raise ValueError(f"Thrust is missing: {files.name} does not determine it. {remedy}")
+        text = (
+            f"the mean thrust is estimated from its derivatives as {thrust / 1e3:.3g} kN, so the"
+            " mean position and loads may be wrong by 10 %"
+        )
+        self._notes.append(files.warning(text, f"{remedy}."))
+        return thrust
+
+    # --- equations --------------------------------------------------------------------------------
+
+    @cached_property
+    def _matrices(self) -> TurbineMatrices:
+        """The turbine in the motions that were linearised, about its base at still water."""
+        loads = self._mean_loads
+        separated = self._separation
+        files = self._derivatives
+        force, thrust, torque = self._mean_load
+        turbine = replace(
+            self._unseparated,
+            damping=self._damping,
+            force=force,
+            wind_force=loads.wind_force,
+            tower_drag=force[0] - loads.model[0] @ [1.0, thrust, torque]
+            if files.wind_speed
+            else 0.0,
+        )
+        stiffness = np.array(turbine.stiffness)
+        r = len(files.rigid_dofs)
+        acceleration = loads.accelerations @ [1.0, thrust, torque]
+        stiffness[:r, 6:r] -= separated.inertial_stiffness(acceleration)
+        stiffness[:, :6] = separation.rigid_body_stiffness(turbine, separated.structure.gravity)
+        turbine = replace(turbine, stiffness=stiffness)
+        if self.by_blades and files.wind_speed:
+            turbine = self._with_blade_inputs(turbine)
+        turbine = replace(mounted(turbine, self._to_still_water), frame=Frame())
+        if files.wind_speed:  # before the blade modes are condensed, since they respond to these
+            turbine = with_gradients(turbine, self._known.structure, files.wind_speed)[0]
+        # Without a spring, a degree of freedom above the tower cannot be condensed statically.
+        soft = np.diag(turbine.stiffness) < SLOWEST_HELD**2 * np.diag(turbine.mass)
+        kept = (*PLATFORM_DOFS, *TOWER_MODES, GENERATOR)
+        held = [d for d, loose in zip(turbine.dofs, soft, strict=True) if loose and d not in kept]
+        if held:
+            self._notes.append(f"locked for lack of stiffness: {', '.join(held)}")
+        return turbine.with_dofs(tuple(dof for dof in files.free_dofs if dof not in held))
+
+    def _with_blade_inputs(self, turbine: TurbineMatrices) -> TurbineMatrices:
+        """Take the wind gradients and the rotational sampling from the blade node inputs."""
+        files = self._derivatives
+        separated = self._separation
+        mass = separated.mass + np.pad(separated.support_mass, (0, len(files.dofs) - 6))
+        whole = second_order(files.record, reindex(mass, files.dofs, files.free_dofs, 0, 1))
+        wind = wind_from_blade_inputs(self.files.records, whole, separated.structure.rotor.blades)
+        self._notes.append(
+            f"wind gradients and rotational sampling from the inputs of {len(wind.radius)} nodes"
+            " per blade"
+        )
+        sampling = sensitivity(wind, turbine.rotor_speed)
+        return replace(
+            turbine, gradient_force=files.extended(wind.gradient_force), sampling=sampling
+        )
+
+    # --- what was removed -------------------------------------------------------------------------
+
+    @cached_property
+    def _support_stiffness(self) -> np.ndarray:
+        """The stiffness (6, 6) of the support, with the error of ElastoDyn's rotation step."""
+        files = self._derivatives
+        separated = self._separation
+        if not files.is_supported:
+            return np.zeros((6, 6))
+        accelerations = files.accelerations[:, :6]
+        total = -separated.mass[:6] @ accelerations - separated.support_mass @ accelerations[:6]
+        turbine = replace(self._unseparated, damping=self._damping, force=self._mean_load[0])
+        of_turbine = separation.rigid_body_stiffness(turbine, separated.structure.gravity)[:6]
+        return (total - of_turbine) * np.outer(files.free[:6], files.free[:6])
+
+    def _floater_alerts(self) -> Iterator[Alert]:
+        """Compare the stiffness that was removed from a whole floater with its replacement."""
+        if not self.files.moored or self.candidates.certain:
+            return
+        replacement = np.sum([np.diag(part.stiffness) for part in self._parts], axis=0)
+        pairs = zip(PLATFORM_DOFS, np.diag(self._support_stiffness), replacement, strict=True)
+        changed = [
+            f"{dof} {removed:.3g} by {added:.3g}"
+            for dof, removed, added in pairs
+            if removed and abs(added - removed) > FLOATER_RTOL * abs(removed)
+        ]
+        if changed:
+            yield self.files.warning(
+                f"the study replaces the stiffness of the linearised floater: {', '.join(changed)}"
+                " (SI)",
+                "If the floater is the same, check AddCLin, MooringFile, HydroFile and PtfmCM.",
+            )
+
+    def _wind_alerts(self) -> Iterator[Alert]:
+        """Yield a warning if the aerodynamic derivatives contradict the wind speed of the study."""
+        files = self.files
+        turbine = self._unseparated
+        loads = self._mean_loads
+        if turbine.rotor_speed < IDLING or self._derivatives.input_point(WIND) is None:
+            return
+        if files.links(FAST7):  # its files do not state the wind speed
+            thrust = loads.rotor_thrust
+            expected = loads.thrust_from_slopes
+            if abs(thrust - expected) > WIND_RTOL * abs(thrust):
+                yield files.warning(
+                    f"the thrust is {thrust / 1e3:.3g} kN, but at {turbine.wind_speed:g} m/s its"
+                    f" derivatives give {expected / 1e3:.3g} kN",
+                    "Check WindSpeed in table NLin.",
+                )
+        elif files.shear and turbine.wind_force[0] > (1 + WIND_RTOL) * self._damping[0, 0]:
+            yield files.warning(
+                "a change of the wind input acts more strongly than a surge velocity, so the wind"
+                " at the hub is faster than WindSpeed",
+                "Linearise with RefHt of InflowWind at the hub height.",
+            )
+
+    def _removed_parts(self) -> tuple[ConstantMatrices, ...]:
+        """Return the parts that were found below the tower, for reports."""
+        below = self._masses[1]
+        free = self._derivatives.free[:6]
+        restoring = "supporting springs"
+        if below.contents == "system":
+            restoring = "hydrostatics, weight and mooring"
+        damping = (self._total_damping - self._damping[:6, :6]) * np.outer(free, free)
+        parts = (
+            ("platform mass", "mass", below.platform),
+            ("infinite-frequency added mass", "mass", below.added),
+            (restoring, "stiffness", self._support_stiffness),
+            ("additional damping or drag", "damping", damping),
+        )
+        return tuple(
+            ConstantMatrices(name, PLATFORM_DOFS, source=self.files.name, **{kind: matrix})
+            for name, kind, matrix in parts
+            if np.abs(np.diag(matrix)[:3]).max() > NEGLIGIBLE * self._separation.mass[0, 0]
+        )
+
+
+def _relative_size(change: np.ndarray, mass: np.ndarray) -> float:
+    """Return the largest entry of a change (n, n) of a mass matrix, relative to its diagonal."""
+    scale = np.sqrt(np.diag(mass))
+    return float(np.abs(change / np.outer(scale, scale)).max())
+
+
+def _symmetric(matrix: np.ndarray) -> np.ndarray:
+    return (matrix + matrix.T) / 2
+
+
+def _first_known(*values: float | None) -> float:
+    return next((value for value in values if value is not None and np.isfinite(value)), np.nan)

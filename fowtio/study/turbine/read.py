@@ -1,0 +1,250 @@
+"""Aerodynamic data, controller and turbine models from the files of a study."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import fields, replace
+from functools import partial
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.model import ALL_DOFS, Model, TurbineModel
+from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.tabulated import TabulatedTurbine
+from fowtio.analysis.turbine_point import TurbinePoint
+from fowtio.errors import CaseError, FormatError, ModelError, Problem
+from fowtio.formats.deck.aerodyn import read_aerodynamics, read_dynamic_inflow
+from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.turbine.controller import deck_controller
+from fowtio.formats.openfast.discon import read_discon, read_parameters
+from fowtio.formats.openfast.input import read_input
+from fowtio.formats.openfast.rotor_table import read_rotor_table
+from fowtio.study.study_file import Study
+from fowtio.study.turbine.lin_deck import (
+    deck_alerts,
+    model_parts,
+    subtracted_parts,
+    with_study_structure,
+)
+from fowtio.study.turbine.lin_files import LinFiles, deck_beside
+from fowtio.study.turbine.linearised import Candidates, LinearisedTurbine
+from fowtio.study.turbine.structure import KnownTurbine, tower_alerts
+from model.turbine.aero.dynamic_inflow import DynamicInflow
+from model.turbine.aero.performance import spinning_inertia
+from model.turbine.control.controller import RotorController
+from model.turbine.control.schedule import RotorSchedule
+from model.turbine.linearisation.rotor import FreeRotor
+from model.turbine.linearisation.turbine import GENERATOR
+from model.turbine.structure.kinematics import ROTOR_DOFS
+from model.turbine.structure.turbine import Drivetrain
+
+INERTIA_RTOL = 0.1  # it changes the frequency of the speed loop by 5 %
+
+
+def with_turbine(
+    model: Model, study: Study, deck: Deck | None, known: KnownTurbine, files: Sequence[LinFiles]
+) -> tuple[Model, list[str | Alert]]:
+    """Return a model with the turbine of a study, and notes on what could not be read."""
+    if study.thrust_table:
+        model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
+    if study.rotor is not None:
+        study.require_deck("a RotorTable")
+    notes = list[str | Alert]()
+    try:
+        model = replace(model, aerodynamics=read_aerodynamics(deck) if deck else None)
+    except FormatError as error:
+        if (deck and deck.aerodynamics) or any(case.parked for case in study.states):
+            notes.append(f"AeroDyn's blades and tower are not used: {error}")
+    controller, table = _controller(study, deck)
+    closed_loop = isinstance(controller, RotorController)
+    points, rotors = _linearised(model, study, deck, known, files, closed_loop)
+    # The points are sorted by wind speed, so those that have a rotor are the last.
+    in_loop = points[len(points) - len(rotors) :]
+    tables = [points[: len(points) - len(rotors)]]
+    if study.turbine is not None:
+        tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
+    tabulated = tuple(TabulatedTurbine.of(model, points) for points in tables if points)
+    if deck is not None and study.dofs in (None, ALL_DOFS) and not tabulated:
+        elastic = (dof for dof in deck.elastodyn.rotor_dofs if dof in model.structure.rotor_dofs)
+        model = replace(model, dofs=(*deck.elastodyn.dofs, *elastic))
+    elif deck is None and study.dofs is None and points:
+        model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, points)))
+    if controller is None:
+        if deck is not None and deck.aerodynamics and not tabulated:
+            notes.append("the turbine cannot operate in wind; see fowtio init --deck")
+        return replace(model, turbines=tabulated), notes
+    if model.equivalent_structure:
+        model = replace(model, drivetrain=_drivetrain(study, rotors))
+    ratio = model.drivetrain.torque_ratio
+    controlled = ControlledTurbine(
+        table=read_rotor_table(table) if table else None,
+        loads=study.options.rotor_loads if closed_loop or study.rotor is None else "table",
+        linearised=tuple(rotor.derivatives(ratio) for rotor in rotors),
+        inflow=_dynamic_inflow(deck, study.options.inflow),
+        control_step=_control_step(deck) if deck else ControlledTurbine.control_step,
+    )
+    if model.aerodynamics is None and rotors:
+        pairs = zip(in_loop, rotors, strict=True)
+        remainders = [replace(point, matrices=rotor.remainder(ratio)) for point, rotor in pairs]
+        controlled = replace(controlled, remainder=TabulatedTurbine.of(model, remainders))
+    else:
+        notes += [note for point in in_loop for note in point.notes if isinstance(note, Alert)]
+    if study.rotor and isinstance(controller, RotorSchedule) and GENERATOR in model.dofs:
+        controller = controlled.tuned(model, controller)
+        model = replace(model, dofs=tuple(dof for dof in model.dofs if dof != GENERATOR))
+    if study.parts.controller and table:
+        notes.append(f"the rotor performance table of the controller is {table}")
+    notes += _inertia_alerts(model, rotors)
+    turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
+    return replace(model, turbines=turbines, controller=controller), notes
+
+
+def _linearised(
+    model: Model,
+    study: Study,
+    deck: Deck | None,
+    known: KnownTurbine,
+    files: Sequence[LinFiles],
+    closed_loop: bool,
+) -> tuple[list[TurbinePoint], list[FreeRotor]]:
+    """Return the turbines of all linearisations, and for a closed loop the rotors of those in wind.
+
+    Raises
+    ------
+    CaseError
+        With the problems of all rows of the table.
+    """
+    by_blades = study.options.wind_inputs == "blades"
+    if by_blades and (study.turbine or study.rotor):
+        raise ModelError(
+            "WindInputs blades needs linearisations with node inputs (LinInputs = 2); a "
+            "TurbineFile or RotorTable has none"
+        )
+    floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
+    of_study = Candidates(known, floater)
+    points = []
+    rotors = []
+    problems = []
+    for row in files:
+        candidates, notes = _candidates(row, deck, of_study)
+        turbine = LinearisedTurbine(row, candidates, by_blades)
+        try:
+            point = turbine.point
+            if closed_loop and row.entry.wind_speed > 0:
+                rotors.append(turbine.rotor)
+        except ValueError as error:
+            problems.append(Problem(str(error), study.path, row.entry.line))
+            continue
+        notes += tower_alerts(row, point.matrices, candidates.turbine)
+        structures = candidates.turbine.structure, known.structure
+        matrices, changed = with_study_structure(point.matrices, *structures)
+        if changed:
+            notes.append(f"{row.name}: {', '.join(changed)} taken from the study, not from LinDeck")
+        points.append(replace(point, matrices=matrices, notes=(*notes, *point.notes)))
+    if problems:
+        raise CaseError(problems)
+    return points, rotors
+
+
+def _candidates(
+    files: LinFiles, deck: Deck | None, of_study: Candidates
+) -> tuple[Candidates, list[str | Alert]]:
+    """Return the parts of the deck that made some files, or else those of the study, with notes."""
+    path = files.entry.deck
+    notes = list[str | Alert]()
+    if path is None and deck is not None and (path := deck_beside(files.entry.files[0])):
+        notes.append(f"{files.name}: made by the deck beside it, {path.name}")
+    if path is None:
+        return of_study, notes
+    made_by = read_deck(path)
+    notes += deck_alerts(files, made_by)
+    turbine = KnownTurbine(structure=made_by.elastodyn.structure, elastodyn=made_by.elastodyn)
+    return Candidates(turbine, partial(subtracted_parts, made_by), certain=True), notes
+
+
+def _common_rotor_dofs(model: Model, points: Sequence[TurbinePoint]) -> list[str]:
+    """Return those of all linearisations; flexible blades filter the blade-passing loads."""
+    # The parked turbine comes from the structure, unless that is only an equivalent one.
+    possible = ROTOR_DOFS if model.equivalent_structure else model.structure.rotor_dofs
+    return [dof for dof in possible if all(dof in point.matrices.dofs for point in points)]
+
+
+def _drivetrain(study: Study, rotors: Sequence[FreeRotor]) -> Drivetrain:
+    """Return a drivetrain with the controller's gear ratio, and all inertia of linearisations."""
+    assert study.parts.controller is not None
+    if not rotors:
+        raise ModelError(f"{study.path}: ControllerFile needs linearisations in wind, or EDFile")
+    ratio = read_parameters(study.parts.controller).number("WE_GearboxRatio", 1.0)
+    return Drivetrain(generator_inertia=rotors[0].inertia(ratio) / ratio**2, gear_ratio=ratio)
+
+
+def _inertia_alerts(model: Model, rotors: Sequence[FreeRotor]) -> Iterator[Alert]:
+    """Yield a warning if the linearised drivetrain is not that of the model."""
+    expected = spinning_inertia(model.structure) + model.drivetrain.inertia
+    for rotor in rotors[:1]:
+        inertia = rotor.inertia(model.drivetrain.torque_ratio)
+        if abs(inertia / expected - 1) > INERTIA_RTOL:
+            yield Alert(
+                severity=WARNING,
+                code="linearisation",
+                message=f"{rotor.turbine.source}: the inertia of rotor and generator is "
+                f"{inertia:.4g} kg m², but the closed loop uses ElastoDyn's {expected:.4g} kg m².",
+                remedy="Check GBRatio, GenIner, HubIner and the blades in ElastoDyn's input.",
+            )
+
+
+def _control_step(deck: Deck) -> float:
+    """Return the interval at which OpenFAST calls the controller library [s]."""
+    step = read_input(deck.path).positive("DT", ControlledTurbine.control_step)
+    if deck.servodyn is None:
+        return step
+    servodyn = read_input(deck.servodyn.path)
+    return servodyn.number("DLL_DT", 0.0) or servodyn.positive("DT", step)
+
+
+def _controller(
+    study: Study, deck: Deck | None
+) -> tuple[RotorController | RotorSchedule | None, Path | None]:
+    """Return the controller of a study and the path of its rotor table.
+
+    Matrices of the turbine in wind replace the deck's controller. A RotorTable does not replace
+    OpenFAST's simple variable-speed control, unless the study frees the generator.
+    """
+    if path := study.parts.controller:
+        discon = read_discon(path)
+        if discon.performance_file is None and not (deck and deck.aerodynamics):
+            name = read_parameters(path).text("PerfFileName", "none")
+            hint = "Put the table beside this file, or correct PerfFileName"
+            raise FormatError(path, None, "the rotor performance table", f"no file {name}", hint)
+        return discon.controller, discon.performance_file
+    if deck is None:
+        return None, None
+    servodyn = None if study.wind_speeds else deck.servodyn
+    condition = deck.condition
+    ratio = read_input(deck.elastodyn.path).number("GBRatio", 1.0)
+    if study.rotor is None:
+        if study.wind_speeds or not deck.can_operate:
+            return None, None
+        table = servodyn.discon.performance_file if servodyn and servodyn.discon else None
+        if condition.state == "fixed speed" and (speed := condition.fixed_speed):
+            fixed = RotorSchedule(
+                rated_power=np.inf,
+                rated_speed=speed,
+                minimum_speed=speed,
+                fine_pitch=condition.held_pitch,
+            )
+            return fixed, table
+        assert servodyn is not None
+        return deck_controller(servodyn, condition, ratio), table
+    if servodyn and deck.has_torque_curve and GENERATOR not in (study.dofs or ()):
+        return deck_controller(servodyn, condition, ratio), study.rotor.path
+    values = {item.name: getattr(study.rotor, item.name) for item in fields(RotorSchedule)}
+    return RotorSchedule(**values), study.rotor.path
+
+
+def _dynamic_inflow(deck: Deck | None, wanted: str) -> DynamicInflow | None:
+    if wanted == "deck" and deck is not None:
+        return read_dynamic_inflow(deck)
+    return None if wanted == "equilibrium" else DynamicInflow()

@@ -1,0 +1,325 @@
+"""The turbine's structure: from ElastoDyn's files, or identified from linearisation files."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import MISSING, dataclass, fields, replace
+from functools import cached_property
+from typing import Any, NamedTuple
+
+import numpy as np
+from scipy.optimize import minimize_scalar
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.errors import CaseError, Problem
+from fowtio.formats.deck.turbine.elastodyn import ElastoDyn
+from fowtio.study.parts import GEOMETRY
+from fowtio.study.study_file import Study
+from fowtio.study.turbine.lin_files import FAST7, LinFiles
+from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass, rotation
+from model.dynamics.dofs import platform_rotation, reindex
+from model.dynamics.rigid_body import RigidBody
+from model.turbine.linearisation.equivalent import (
+    MASSLESS,
+    TurbineGeometry,
+    by_symmetry,
+    with_equivalent_masses,
+)
+from model.turbine.linearisation.separation import is_turbine_mass
+from model.turbine.linearisation.state_space import Linearisation
+from model.turbine.linearisation.turbine import WIND_INPUT, mechanical_dofs, output_index
+from model.turbine.structure.frame import with_platform
+from model.turbine.structure.matrices import elastodyn_mass, structural_matrices
+from model.turbine.structure.tower import TOWER_MODES
+from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, condense
+
+# Differences between the turbine's mass by subtraction and by the tower-base loads
+TOWER_BASE_RTOL = 0.03  # beyond this, the tower-base loads are used
+ANOTHER_PLATFORM = 0.1  # four digits of a whole spar leave up to 0.09
+TOWER_RTOL = 0.1  # of its stiffness; gravity and air change it by up to 5 %
+ROUNDING = 5e-4  # of a number with four digits
+_FORE_AFT = np.ix_([0, 4], [0, 4])
+_STEP = 1e-4  # m, for derivatives
+CONTENTS = {
+    "turbine": "the turbine alone",
+    "dry": "turbine and platform without added mass",
+    "system": "the whole system",
+}
+
+
+class Below(NamedTuple):
+    """The masses (6, 6) below the tower in some files, about their reference point.
+
+    `contents` is a key of CONTENTS. The platform rotates with the heel, the added mass does not.
+    """
+
+    contents: str
+    platform: np.ndarray
+    added: np.ndarray
+
+    def mass(self, point: np.ndarray) -> np.ndarray:
+        """Return their sum (q, q) at an operating point (q,)."""
+        turn = platform_rotation(PLATFORM_DOFS, rotation(point[3:6]))
+        return np.pad(turn @ self.platform @ turn.T + self.added, (0, len(point) - 6))
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class KnownTurbine:
+    """What is known of the turbine before its equations are taken from linearisation files.
+
+    Attributes
+    ----------
+    elastodyn : ElastoDyn or None
+        None if `structure` has equivalent masses.
+    dofs, residual : tuple of str, (r, r) array
+        The part of the files' mass matrix that the equivalent masses do not reproduce.
+    """
+
+    structure: TurbineStructure
+    elastodyn: ElastoDyn | None = None
+    dofs: tuple[str, ...] = ()
+    residual: np.ndarray | None = None
+    notes: tuple[str | Alert, ...] = ()
+
+    @cached_property
+    def local(self) -> TurbineStructure:
+        """The structure without its platform, with heights from the reference point."""
+        lowered = _raised(self.structure, -self.structure.reference_point[2])
+        return replace(lowered, platform=MASSLESS, reference_point=np.zeros(3))
+
+    def mass(
+        self, dofs: Sequence[str], point: np.ndarray, azimuth: float = 0.0, pitch: float = 0.0
+    ) -> np.ndarray:
+        """Return the mass matrix (q, q) about the reference point at an operating point (q,)."""
+        mass = elastodyn_mass(self.local, dofs, point, azimuth, pitch)
+        if self.residual is None:
+            return mass
+        turn = platform_rotation(dofs, rotation(point[3:6]))
+        return mass + turn @ reindex(self.residual, self.dofs, tuple(dofs), 0, 1) @ turn.T
+
+    def mass_slopes(self, dofs: Sequence[str], point: np.ndarray, azimuth: float) -> np.ndarray:
+        """Return the derivatives (r, r, r - 6) of `mass` with respect to the tower modes."""
+        mass = self.mass(dofs, point, azimuth)
+        slopes = np.zeros((*mass.shape, len(dofs) - 6))
+        for k, step in enumerate(_STEP * np.eye(len(dofs))[6:]):
+            slopes[..., k] = (self.mass(dofs, point + step, azimuth) - mass) / _STEP
+        return slopes
+
+    def masses(self, files: LinFiles, more_pitch: float = 0.0) -> list[np.ndarray]:
+        """Return the turbine's mass matrix in the degrees of freedom of each record."""
+        pitch = files.blade_pitch(np.nan)
+        if np.isnan(pitch):
+            pitch = self._blade_pitch(files)
+        return [self._record_mass(record, pitch + more_pitch) for record in files.records]
+
+    def _record_mass(self, record: Linearisation, pitch: float) -> np.ndarray:
+        free, positions, _ = mechanical_dofs(record)
+        dofs = with_platform(free)
+        point = reindex(record.state_point[positions], free, dofs)
+        return reindex(self.mass(dofs, point, record.azimuth, pitch), dofs, free, 0, 1)
+
+    def _blade_pitch(self, files: LinFiles) -> float:
+        """Return the blade pitch [rad] of files that do not state it; it turns the blade modes.
+
+        With the right pitch, the elastic forces of the blades do no work on the tower mode.
+        """
+        record = files.records[0]
+        dofs, positions, rates = mechanical_dofs(record)
+        collective = np.array([[d.endswith(mode) for mode in ("flap1", "edge1")] for d in dofs])
+        if not collective.any():
+            return self.elastodyn.blade_pitch if self.elastodyn else 0.0
+        if "tower_fa1" not in dofs:
+            raise ValueError(
+                f"{files.name} has flexible blades, but not their pitch; make BldPitch1 an output"
+            )
+        accelerations = record.A[np.ix_(rates, positions)] @ collective
+
+        def work(pitch: float) -> float:
+            forces = self._record_mass(record, pitch)[dofs.index("tower_fa1")] @ accelerations
+            return forces @ forces
+
+        return minimize_scalar(work, bounds=np.radians([-10, 100]), options={"xatol": 1e-3}).x
+
+
+def tower_alerts(files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine) -> Iterator[Alert]:
+    """Yield a warning if the stiffness of a linearised tower is not that of ElastoDyn's input."""
+    name = TOWER_MODES[0]
+    if known.elastodyn is None or name not in turbine.dofs:
+        return
+    rigid = condense(turbine, PLATFORM_DOFS + TOWER_MODES)
+    parked = structural_matrices(known.elastodyn.structure, (name,))
+    ratio = np.diag(rigid.stiffness)[rigid.dofs.index(name)] / parked.stiffness[6, 6]
+    if abs(ratio - 1) > TOWER_RTOL:
+        yield files.warning(
+            f"the tower's fore-aft stiffness is {ratio:.1f} times that of"
+            f" {known.elastodyn.path.name}",
+            "Load cases with these files use their stiffness. Check that the towers are the same.",
+        )
+
+
+def possible_masses(files: LinFiles, platform: np.ndarray, added: np.ndarray) -> list[Below]:
+    """Return what files may contain below the tower, given a platform and its added mass (6, 6)."""
+    zero = np.zeros((6, 6))
+    out = [Below("turbine", zero, zero), Below("dry", platform, zero)]
+    measured = files.inputs.added_mass
+    if measured is not None and measured[0, 0] > 1e-6 * platform[0, 0]:
+        out.append(Below("system", platform, measured))
+    if files.links("HydroDyn", FAST7):
+        out.append(Below("system", platform, added))
+    return out
+
+
+def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
+    """Yield what keeps the linearisations of a study without a deck from giving the turbine."""
+    unknown = [row for row in files if row.entry.deck is None]
+    yield from _missing_columns(study, unknown)
+    if study.parts.elastodyn or len(unknown) < len(files):
+        return
+    if not files:
+        yield Problem("NLin is missing: the table of the turbine's linearisation files", study.path)
+        return
+    reference = _reference(files)
+    known = PLATFORM_DOFS + reference.inputs.modes if reference else ()
+    for row in files:
+        needed = row.inputs.dofs if row.mass is None else row.inputs.modes
+        if not set(needed) <= set(known):
+            advice = row.advice("LinInputs 2 and all six platform motions", "MdlOrder 2")
+            text = f"EDFile is missing: the files give no mass matrix for {row.name}; name an"
+            text += f" ElastoDyn input file of the turbine, or linearise with {advice}"
+            yield Problem(text, study.path, row.entry.line)
+            return
+    assert reference is not None
+    required = [
+        f.name for f in fields(TurbineGeometry) if f.default is f.default_factory is MISSING
+    ]
+    missing = {*required, *known} - _geometry(study, reference).keys()
+    for value in (value for value in GEOMETRY if value.key in missing):
+        yield Problem(f"{value.name} is missing: {value.description}", study.path)
+
+
+def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
+    """Yield the columns of table NLin that files with a rigid tower cannot do without."""
+    parked = any(row.entry.wind_speed == 0 for row in files)
+    for row in (row for row in files if not (row.inputs.modes or row.inputs.complete)):
+        entry = row.entry
+        record = row.records[0]
+        if entry.contents == "auto" and row.mass is None and not row.moored:
+            text = f"Contents is missing: what {row.name} contains ({', '.join(CONTENTS)})"
+            yield Problem(text, study.path, entry.line)
+        measured = row.inputs.columns(WIND_INPUT) or output_index(record, "TwrBsFxt") is not None
+        if entry.damping is None and row.links("HydroDyn", FAST7) and not (parked or measured):
+            text = f"LinDamping is missing: the linear damping of the platform in {row.name}"
+            yield Problem(text, study.path, entry.line)
+
+
+def identified_structure(
+    study: Study, files: Sequence[LinFiles], platform: RigidBody, added: np.ndarray, gravity: float
+) -> KnownTurbine:
+    """Return the equivalent structure of files for which `missing_turbine_inputs` yields nothing.
+
+    The platform and its added mass (6, 6) about the origin are subtracted if the files have them.
+
+    Raises
+    ------
+    CaseError
+        What remains is not a turbine.
+    """
+    reference = _reference(files)
+    assert reference is not None
+    inputs = reference.inputs
+    values = _geometry(study, reference)
+    point = values.pop("reference_point")
+    bare = _raised(TurbineGeometry(**values).structure(gravity), -point[2])
+    body = rigid_mass(platform.mass, platform.centre, platform.inertia)
+    candidates = possible_masses(reference, move_matrix(body, point), move_matrix(added, point))
+    mass = _turbine_mass(study, reference, candidates, bare)
+    structure = with_equivalent_masses(bare, mass, inputs.modes, inputs.point[6:])
+    residual = mass - structural_matrices(structure, inputs.modes, inputs.point[6:]).mass
+    residual[2, 2] = residual[0, 0]  # what remains of the added mass in heave has no weight
+    structure = replace(_raised(structure, point[2]), platform=platform, reference_point=point)
+    notes = tuple(_notes(reference.name, structure, mass))
+    dofs = PLATFORM_DOFS + inputs.modes
+    return KnownTurbine(structure=structure, dofs=dofs, residual=residual, notes=notes)
+
+
+def _notes(name: str, structure: TurbineStructure, mass: np.ndarray) -> Iterator[str | Alert]:
+    tower = structure.tower
+    sensor = ", ".join(f"{v:z.2f}" for v in structure.accelerometer)
+    yield (
+        f"turbine identified from {name} with a mass of {mass[0, 0] / 1e3:.4g} t, a tower from"
+        f" {tower.base_height:.4g} to {tower.top_height:.4g} m, the hub at"
+        f" {structure.hub_height:.4g} m and a rotor diameter of {structure.rotor.diameter:.4g} m"
+    )
+    yield f"nacelle accelerations refer to the point ({sensor}) m from the tower top (NcIMU)"
+    yield (
+        "blade loads and loads along the tower are not available, because linearisation files"
+        " contain no distributed properties"
+    )
+    if (spread := np.ptp(np.diag(mass)[:3]) / mass[0, 0]) > 0.01:
+        text = f"{name}: the turbine's mass differs by {100 * spread:.1f} % between the directions."
+        remedy = "Check HydroFile, or write the files with at least 8 digits (OutFmt)."
+        yield Alert(severity=WARNING, code="linearisation", message=text, remedy=remedy)
+
+
+def _reference(files: Sequence[LinFiles]) -> LinFiles | None:
+    """Return the files with a mass matrix that have the most motions and the least else."""
+    return min(
+        (row for row in files if row.mass is not None),
+        key=lambda row: (
+            -len(row.inputs.modes),
+            -len(set(row.inputs.dofs) & set(PLATFORM_DOFS)),
+            row.moored,
+            row.entry.wind_speed,
+        ),
+        default=None,
+    )
+
+
+def _geometry(study: Study, files: LinFiles) -> dict[str, Any]:
+    """Return the geometry of the files, with the values that the study gives in its place."""
+    point = study.geometry.get("reference_point", np.zeros(3))
+    geometry = files.inputs.geometry()
+    geometry |= {
+        key: geometry[key] + point[2] for key in ("base_height", "top_height") if key in geometry
+    }
+    return {**geometry, **study.geometry, "reference_point": point}
+
+
+def _turbine_mass(
+    study: Study, files: LinFiles, candidates: Sequence[Below], bare: TurbineStructure
+) -> np.ndarray:
+    """Return the mass matrix (r, r) of the upright turbine alone."""
+    assert files.mass is not None
+    inputs = files.inputs
+    tower = bare.tower
+    turn = platform_rotation(PLATFORM_DOFS + inputs.modes, inputs.axes)
+    free = np.diag(files.mass) > 0  # the rows of locked motions are zero
+    above = inputs.mass_above(tower.base_height) if inputs.complete else np.full((6, 6), np.nan)
+    left = (files.mass[0, 0] - candidates[-1].mass(inputs.point)[0, 0]) / 1e3
+    reason = f"the remaining {left:.4g} t do not have the mass distribution of a turbine"
+    for below in (candidate.mass(inputs.point) for candidate in candidates):
+        mass = by_symmetry(turn.T @ (files.mass - below) @ turn, free, bare)
+        error = np.nan_to_num(np.abs(mass[_FORE_AFT] / above[_FORE_AFT] - 1).max())
+        if TOWER_BASE_RTOL < error < ANOTHER_PLATFORM:
+            mass[:6, :6] = by_symmetry(np.nan_to_num(above), np.isfinite(np.diag(above)), bare)
+        if not is_turbine_mass(mass, tower.top_height):
+            continue
+        if error < ANOTHER_PLATFORM:
+            # The heave entry has the least added mass, and so the least error from four digits.
+            if np.ptp(np.diag(mass)[:3]) < ROUNDING * files.mass[0, 0]:
+                mass[range(3), range(3)] = mass[2, 2]
+            return (mass + mass.T) / 2
+        reason = f"the remaining inertia contradicts its tower-base loads by {error:.0%}"
+    text = (
+        f"{files.name} contains a platform, but not that of the study: after subtracting it,"
+        f" {reason}. Give PtfmMass, PtfmCM, PtfmIner and PtfmRef as linearised. To analyse another"
+        " platform, name EDFile or LinDeck too. If the files have few digits, change OutFmt"
+    )
+    raise CaseError([Problem(text, study.path, files.entry.line)])
+
+
+def _raised(structure: TurbineStructure, height: float) -> TurbineStructure:
+    tower = structure.tower
+    base = tower.base_height + height
+    top = tower.top_height + height
+    return replace(structure, tower=replace(tower, base_height=base, top_height=top))

@@ -1,0 +1,257 @@
+"""The calibration of a study: its cases, its coefficients and their fit."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import count
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import require_plausible
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.load_case_points import OperatingPoints, as_assembly, assemble_model
+from fowtio.analysis.model import Model
+from fowtio.errors import CaseError, ModelError, Problem, require_type
+from fowtio.formats.series.channels import WAVE
+from fowtio.formats.series.spectra import is_frequency_table
+from fowtio.progress import entry_point, log
+from fowtio.results.checks import assembly_alerts
+from fowtio.study.building.coefficients import present_value
+from fowtio.study.building.model import build, with_coefficients
+from fowtio.study.parts import DAMPING, Coefficient
+from fowtio.study.references import CALIBRATION, DecayReference, Reference, matches
+from fowtio.study.study_file import Study, load
+from fowtio.validation.calibration.estimation import estimate
+from fowtio.validation.calibration.observations import (
+    DecayObservation,
+    Observation,
+    RecordObservation,
+)
+from fowtio.validation.calibration.results import Calibration, Change, FittedCoefficient
+from fowtio.validation.comparison import is_excited
+from fowtio.validation.decay import DOF_OF, compare_decay
+from fowtio.validation.reference.records import reference_records
+from fowtio.validation.study import with_use
+from model.conventions import PLATFORM_DOFS
+
+Row = Reference | DecayReference
+TYPICAL_DAMPING = 0.05  # of critical; it only scales the unknowns
+TYPICAL_AMPLITUDE = 0.05  # rad, or length scales of the hull
+
+
+@entry_point
+def calibrate(
+    study: Study | str | Path, *, on: Sequence[str] = (), fit: Sequence[Coefficient | str] = ()
+) -> Calibration:
+    """Fit damping or drag coefficients to the decay tests and records of a study.
+
+    Parameters
+    ----------
+    study : Study, str or Path
+        With table NDecay or NRef.
+    on : sequence of str
+        Load cases, file names or "decays" to fit to; * stands for any text. By default the rows
+        whose Use is calibration, else the decays of the platform, else the first reference.
+    fit : sequence of Coefficient or str
+        Such as "AddBQuad:surge,sway" or "Cd:column*". By default the rows of table NCoef, else
+        AddBLin and AddBQuad of the recorded platform motions.
+
+    Raises
+    ------
+    CaseError, ModelError, FormatError
+        A name is unknown, or a calibration case cannot be read or says nothing about damping.
+
+    Examples
+    --------
+    >>> result = fowtio.calibrate("my_study/oc4.fowt", on=["decays"], fit=["CdFactor", "AxCd"])
+    >>> result.write_study("my_study/calibrated.fowt")
+    """
+    require_type("study", study, Study | str | Path, "a study or its file")
+    study = study if isinstance(study, Study) else load(study)
+    study.require_one_floater()
+    on = [on] if isinstance(on, str) else on
+    chosen = _chosen_rows(study, on)
+    wanted = [_parsed(c) for c in ([fit] if isinstance(fit, str | Coefficient) else fit)]
+    base = build(_with_table(study, ()))
+    assert base.source is not None
+    before = as_assembly(with_coefficients(base, study))
+    require_plausible(assembly_alerts(before))
+    observations = [_observation(before, row) for row in _rows(study)]
+    used = _usable(study, observations, chosen)
+    free, fixed = _coefficients(study, wanted, used)
+    marked, trials = _marked(study, chosen), count(1)
+
+    def model_of(values: Sequence[float | None]) -> Model:
+        rows = [
+            replace(c, value=v, maximum=max(c.maximum, v or 0))
+            for c, v in zip(free, values, strict=True)
+        ]
+        return with_coefficients(base, _with_table(marked, [*rows, *fixed]))
+
+    def residuals(values: np.ndarray) -> np.ndarray:
+        log.info(f"calibration: trial {next(trials)}")
+        model = model_of(values.clip(bounds[0]).tolist())
+        assembly = assemble_model(model, [o.case for o in used], study.settings)
+        return np.concatenate([o.residuals(assembly) for o in used])
+
+    model_of([c.value for c in free])  # checks the names of the members
+    start = np.array([present_value(c, base, base.source.members) for c in free])
+    bounds = np.transpose([(c.minimum, c.maximum) for c in free])
+    size = np.maximum(start, [_typical_size(c, before) for c in free])
+    found = estimate(residuals, start, bounds, size)
+    fitted = [FittedCoefficient.of(c, start[k], found, k) for k, c in enumerate(free)]
+    model = model_of(
+        [f.value if found.effective[k] else free[k].value for k, f in enumerate(fitted)]
+    )
+    return Calibration(
+        model=model,
+        coefficients=tuple(fitted),
+        estimate=found,
+        fitted_channels={k: o.channels for k, o in enumerate(observations) if o in used and o},
+        changes=tuple(_changes(_rows(marked), observations, before, as_assembly(model))),
+        arguments=tuple(_arguments(on, wanted)),
+    )
+
+
+def _rows(study: Study) -> list[Row]:
+    return [*study.references, *study.decays]
+
+
+def _arguments(on: Sequence[str], fit: Sequence[Coefficient]) -> list[str]:
+    return [*(f'--on "{name}"' for name in on), *(f'--fit "{c.name}"' for c in fit)]
+
+
+def _with_table(study: Study, rows: Sequence[Coefficient]) -> Study:
+    return replace(study, parts=replace(study.parts, coefficients=tuple(rows)))
+
+
+def _parsed(given: Coefficient | str) -> Coefficient:
+    if isinstance(given, Coefficient):
+        return given
+    kind, _, of = given.partition(":")
+    try:
+        return Coefficient(kind, of.replace(",", " ") or "*")
+    except ValueError as error:
+        raise ModelError(f"cannot fit {given!r} (NAME:OF, as in AddBLin:heave): {error}") from None
+
+
+def _names(row: Row) -> list[str]:
+    """The names by which a row can be chosen."""
+    files = [Path(file).name for file in row.files]
+    if isinstance(row, Reference):
+        return [row.state, *files]
+    return ["decays", *files] if row.channel.lower().startswith("ptfm") else files
+
+
+def _chosen_rows(study: Study, on: Sequence[str]) -> list[int]:
+    """The indices of the calibration cases among `_rows`."""
+    names = [_names(row) for row in _rows(study)]
+    if not names:
+        text = "there is nothing to fit to; add decay tests (table NDecay) or records (table NRef)"
+        raise CaseError([Problem(text, study.path)])
+
+    def named(pattern: str) -> list[int]:
+        return [k for k, own in enumerate(names) if any(matches(pattern, n) for n in own)]
+
+    if unknown := [pattern for pattern in on if not named(pattern)]:
+        known = ", ".join(dict.fromkeys(name for own in names for name in own))
+        text = f"no reference is named {', '.join(unknown)}; there are {known}"
+        raise CaseError([Problem(text, study.path)])
+    marked = [k for k, row in enumerate(_rows(study)) if row.use == CALIBRATION]
+    return sorted({k for pattern in on for k in named(pattern)}) or marked or named("decays") or [0]
+
+
+def _marked(study: Study, chosen: Sequence[int]) -> Study:
+    """The study with the chosen rows, and those that share their data, as calibration cases."""
+    rows = [replace(r, use=CALIBRATION) if k in chosen else r for k, r in enumerate(_rows(study))]
+    references = tuple(row for row in rows if isinstance(row, Reference))
+    decays = tuple(row for row in rows if isinstance(row, DecayReference))
+    study = replace(study, references=references, decays=decays)
+    return replace(
+        study,
+        references=tuple(with_use(row, study) for row in references),
+        decays=tuple(with_use(row, study) for row in decays),
+    )
+
+
+def _observation(assembly: OperatingPoints, row: Row) -> Observation | None:
+    if isinstance(row, DecayReference):
+        return DecayObservation(compare_decay(assembly, row))
+    if is_frequency_table(row.files[0], row.sheet):
+        return None
+    (result,) = solve_cases(assembly, [assembly.named_case(row.state)])
+    found = RecordObservation(row, reference_records(row, result), result)
+    excited = WAVE not in found.records.origins or is_excited(result, found.records)
+    return found if excited and found.channels else None
+
+
+def _usable(
+    study: Study, observations: Sequence[Observation | None], chosen: Sequence[int]
+) -> list[Observation]:
+    """The observations of the calibration cases; CaseError lists those that cannot be used."""
+    problems = []
+    for row, found in ((_rows(study)[k], observations[k]) for k in chosen):
+        text = ""
+        if found is None:
+            text = (
+                "give time series of platform motions in waves or turbulent wind that table"
+                " NTol does not exclude"
+            )
+        elif isinstance(found, DecayObservation) and found.decay.fit.defect:
+            text = f"{found.decay.fit.defect}; select a free decay with Window"
+        if text:
+            text = f"{_names(row)[-1]}: {text}, or choose other calibration cases"
+            problems.append(Problem(text, study.path, row.line or None))
+    if problems:
+        raise CaseError(problems)
+    return [found for k in chosen if (found := observations[k])]
+
+
+def _coefficients(
+    study: Study, wanted: Sequence[Coefficient], used: Sequence[Observation]
+) -> tuple[list[Coefficient], list[Coefficient]]:
+    """The coefficients to fit, and the other rows of table NCoef that have a value."""
+    table = {c.name: c for c in study.parts.coefficients}
+    free = [table.get(c.name, c) if c == Coefficient(c.kind, c.of) else c for c in wanted]
+    if not (free := free or [c for c in table.values() if c.fit]):
+        recorded = {DOF_OF[name] for o in used for name in o.channels}
+        taken = {(c.kind, dof) for c in table.values() for dof in c.targets}
+        pairs = [(kind, dof) for dof in PLATFORM_DOFS if dof in recorded for kind in DAMPING]
+        free = [Coefficient(*pair) for pair in pairs if pair not in taken]
+    if not free:
+        text = "no coefficient is left to fit; name some in table NCoef or with --fit"
+        raise CaseError([Problem(text, study.path)])
+    if study.options.drag_model == "none" and any(c.kind != "AddBLin" for c in free):
+        text = "with DragModel none, only AddBLin has an effect; change it, or fit only AddBLin"
+        raise CaseError([Problem(text, study.path)])
+    names = {c.name for c in free}
+    fixed = [c for c in table.values() if c.name not in names and c.value is not None]
+    return [replace(c, fit=True) for c in free], [replace(c, fit=False) for c in fixed]
+
+
+def _typical_size(row: Coefficient, assembly: OperatingPoints) -> float:
+    """The coefficient that gives TYPICAL_DAMPING at TYPICAL_AMPLITUDE; 1 for drag."""
+    point, hydro = assembly.points[0], assembly.model.hydro
+    dof = next((d for d in row.targets if d in point.system.dofs), None)
+    if row.kind not in DAMPING or dof is None:
+        return 1.0
+    k, modes = point.system.dofs.index(dof), point.modes
+    natural = dict(zip(modes.names, modes.frequency, strict=True)).get(dof, hydro.frequency_scale)
+    amplitude = TYPICAL_AMPLITUDE * (hydro.length_scale if dof in PLATFORM_DOFS[:3] else 1.0)
+    per_mass = natural if row.kind == "AddBLin" else 1 / amplitude
+    return 2 * TYPICAL_DAMPING * point.system.mass[k, k] * per_mass
+
+
+def _changes(
+    rows: Sequence[Row],
+    found: Sequence[Observation | None],
+    before: OperatingPoints,
+    after: OperatingPoints,
+) -> Iterator[Change]:
+    for row, own in zip(rows, found, strict=True):
+        title = row.state if isinstance(row, Reference) else row.title
+        pairs = zip(own.statistics(before), own.statistics(after), strict=True) if own else ()
+        for old, new in pairs:
+            yield Change(title, row.use, *old, new.model)

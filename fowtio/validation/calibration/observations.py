@@ -1,0 +1,202 @@
+"""What a decay test or a record says about damping, as residuals of unit variance."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
+from typing import NamedTuple
+
+import numpy as np
+from scipy.signal import periodogram
+
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import OperatingPoints, steady_case
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.formats.series.channels import WAVE
+from fowtio.formats.series.record import MEAN_REMOVED, PLATFORM
+from fowtio.study.references import Reference
+from fowtio.validation.criteria import negligible
+from fowtio.validation.decay import DOF_OF, DecayComparison, channel_decay
+from fowtio.validation.reference.records import Records
+from model.frequencies import integration_weights
+
+# Standard error of the linearised model with the right coefficients, relative to a damping ratio or
+# to σ of a channel. It is the tolerance of both in the comparison of OC4 with OpenFAST.
+MODEL_ERROR = 0.02
+BAND_RATIO = 1.5  # of the edges of a band; a resonance stays inside it if the period is 10 % off
+MIN_CYCLES = 4  # in the record, at the lowest frequency that is used
+MIN_VARIANCE = 0.01  # fraction of the variance below which a band is not used
+SECONDARY = 0.25  # of the main component; smaller motions mostly result from asymmetries
+PADDING = 4  # the periodogram is evaluated this many times per 1 / duration
+
+
+class Statistic(NamedTuple):
+    """A quantity of one channel in the reference and in a model, in SI units."""
+
+    channel: str
+    quantity: str
+    unit: str
+    reference: float
+    model: float
+
+
+@dataclass(frozen=True, eq=False)
+class DecayObservation:
+    """The damping ratios of a decay test at two amplitudes."""
+
+    decay: DecayComparison
+
+    @property
+    def case(self) -> LoadCase:
+        """Still water in the wind of the test."""
+        return steady_case(self.decay.wind_speed)
+
+    @property
+    def channels(self) -> list[str]:
+        """The channel that decays."""
+        return [self.decay.channel]
+
+    def residuals(self, assembly: OperatingPoints) -> np.ndarray:
+        """Return the differences (2,) of the damping ratios, decorrelated."""
+        measured, model = np.transpose([s[-2:] for s in self.statistics(assembly)])
+        covariance = self.decay.fit.level_covariance + np.diag(MODEL_ERROR * measured) ** 2
+        return np.linalg.solve(np.linalg.cholesky(covariance), model - measured)
+
+    def statistics(self, assembly: OperatingPoints) -> Iterator[Statistic]:
+        """Yield the damping ratios."""
+        fit, channel = self.decay.fit, self.decay.channel
+        model = channel_decay(assembly.point_of(self.case), channel, fit.levels).damping
+        for level, a, b in zip(("low", "high"), fit.damping(fit.levels), model, strict=True):
+            yield Statistic(channel, f"damping, {level} amplitude", "-", a, b)
+
+
+@dataclass(frozen=True, eq=False)
+class RecordObservation:
+    """The variances of the platform motions in frequency bands.
+
+    `initial` is the result of the load case before the fit. It sets the bands and their weights.
+    """
+
+    reference: Reference
+    records: Records
+    initial: LoadCaseResult
+
+    @property
+    def case(self) -> LoadCase:
+        """The load case of the records."""
+        return self.initial.case
+
+    @cached_property
+    def channels(self) -> list[str]:
+        """The platform motions that the study evaluates, unless secondary in either source."""
+        found, small = self.initial.statistics, set()
+        recorded = {name: np.concatenate(self._of(name)).std() for name in self.records.names}
+        for std in (recorded, dict(zip(found.names, found.std, strict=True))):
+            small |= negligible(std, std, self.initial.model.structure.hub_height, SECONDARY)
+        names = (n for n in PLATFORM if n in self.records.names and (n, "std") not in small)
+        allowed = {name: self.reference.tolerance_of(name) for name in names}
+        return [n for n, t in allowed.items() if {t.std, t.same_waves, t.allowed("rao")} != {None}]
+
+    @cached_property
+    def _reported(self) -> list[str]:
+        """All platform motions that are not negligible: those not fitted can become worse."""
+        names = [name for name in PLATFORM if name in self.records.names]
+        model = dict(zip(self.initial.statistics.names, self.initial.statistics.std, strict=True))
+        std = {name: max(model[name], np.concatenate(self._of(name)).std()) for name in names}
+        small = negligible(std, std, self.initial.model.structure.hub_height)
+        return [name for name in names if name in self.channels or (name, "std") not in small]
+
+    def residuals(self, assembly: OperatingPoints) -> np.ndarray:
+        """Return the errors of σ in all bands over their standard errors."""
+        (result,) = solve_cases(assembly, [self.case])
+        errors = []
+        for name, (bands, std, sampling) in self._targets.items():
+            model = np.sqrt(bands @ self._model(result, name).sum(axis=0))
+            variance = sampling * model * std + MODEL_ERROR**2 * std @ std
+            errors.append((model - std) / np.sqrt(variance))
+        return np.concatenate(errors)
+
+    def statistics(self, assembly: OperatingPoints) -> Iterator[Statistic]:
+        """Yield the prediction of σ, of its part below the waves, and of the mean offset."""
+        unchanged = assembly.model is self.initial.model
+        (result,) = [self.initial] if unchanged else solve_cases(assembly, [self.case])
+        weights = integration_weights(result.omega)
+        for name in self._reported:
+            unit, found, series = PLATFORM[name], result.statistics.select([name]), self._of(name)
+            variance = np.mean([y.var() for y in series])
+            yield Statistic(name, "σ", unit, np.sqrt(variance), found.std[0])
+            slow = self._periodogram(series, 0.0)[self._omega < self._first_wave].sum()
+            if 0.05 * variance < slow < 0.95 * variance:
+                parts = weights * result.spectra[:, result.channels.index(name)]
+                model = np.interp(self._first_wave, result.omega, np.cumsum(parts) - parts / 2)
+                yield Statistic(name, "low-frequency σ", unit, np.sqrt(slow), np.sqrt(model))
+            datum = self.records.datum[self.records.names.index(name)]
+            mean = np.concatenate(series).mean() - datum
+            if mean**2 > variance / 16 and self.reference.zero != MEAN_REMOVED:
+                yield Statistic(name, "mean", unit, mean, found.mean[0] - datum)
+
+    def _of(self, name: str) -> list[np.ndarray]:
+        k = self.records.names.index(name)
+        return [y[:, k] for y in self.records.cut(self.records.channels)]
+
+    @cached_property
+    def _size(self) -> int:
+        return PADDING * (max(map(len, self.records.waves)) - self.records.start)
+
+    @cached_property
+    def _omega(self) -> np.ndarray:
+        return 2 * np.pi * np.fft.rfftfreq(self._size, self.records.step)
+
+    @cached_property
+    def _first_wave(self) -> float:
+        """The frequency [rad/s] at which the wave spectrum reaches 1 % of its peak."""
+        waves = self.initial.response.excitation.wave_spectrum.sum(axis=0)
+        return self.initial.omega[np.argmax(waves > 0.01 * waves.max())]
+
+    def _periodogram(self, series: list[np.ndarray], taper: float = 0.1) -> np.ndarray:
+        """Variances (k,) at `_omega`."""
+        each = [periodogram(y, window=("tukey", taper), nfft=self._size)[1] for y in series]
+        return np.average(each, axis=0, weights=list(map(len, series))) / self._size
+
+    @cached_property
+    def _waves(self) -> np.ndarray:
+        return self._periodogram(self.records.cut(self.records.waves))
+
+    def _model(self, result: LoadCaseResult, name: str) -> np.ndarray:
+        """Variances (2, k) of the linear response to the recorded waves, and of the rest."""
+        k, waves = result.channels.index(name), result.response.excitation.wave_spectrum
+        gain = np.abs(result.channels.to_wave[0, :, k]) ** 2 * (waves[0] > 0)
+        gain *= len(waves) == 1 and WAVE in self.records.origins
+        rest = np.maximum(result.spectra[:, k] - gain * waves[0], 0.0)
+        gain, rest = (np.interp(self._omega, result.omega, y, right=0.0) for y in (gain, rest))
+        return np.array([gain * self._waves, rest * self._omega[1]])
+
+    def _bands(self, name: str) -> np.ndarray:
+        """Masks (b, k) of bands, one of which is centred on the channel's natural frequency."""
+        modes, lowest = self.initial.point.modes, 2 * np.pi * MIN_CYCLES / self.records.duration
+        centre = dict(zip(modes.names, modes.frequency, strict=True)).get(DOF_OF[name], 1.0)
+        index = np.rint(np.log(self._omega.clip(lowest) / centre) / np.log(BAND_RATIO))
+        return (index == np.unique(index)[:, None]) & (self._omega >= lowest)
+
+    @cached_property
+    def _targets(self) -> dict[str, tuple[np.ndarray, np.ndarray, np.ndarray]]:
+        """Bands (b, k), σ (b,) with an unbiased logarithm, and its relative sampling variance.
+
+        The variance in a band has the sampling variance ∫ S² (1 - γ⁴) df / T if the fraction γ² of
+        it follows from the recorded waves (Bendat and Piersol 2010, chapters 8 and 9).
+        """
+        targets = {}
+        for name in self.channels:
+            bands, recorded = self._bands(name), self._periodogram(self._of(name))
+            bands = bands[bands @ recorded > MIN_VARIANCE * recorded.sum()]
+            variance, (linear, rest) = bands @ recorded, self._model(self.initial, name) @ bands.T
+            coherent = linear / (linear + rest + 1e-6 * variance)
+            squares = PADDING * bands @ recorded**2 / (len(self.records.files) + 1)
+            sampling = squares * (1 - coherent**2) / (2 * variance) ** 2
+            targets[name] = bands, np.sqrt(variance) * (1 + sampling), sampling
+        return targets
+
+
+Observation = DecayObservation | RecordObservation

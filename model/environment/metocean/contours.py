@@ -1,0 +1,359 @@
+"""Environmental contours: sea states and winds that are exceeded once in a return period.
+
+IFORM contours are spheres of radius beta in the space of independent standard normal variables,
+transformed back to states. A half-space that touches the sphere has the probability Phi(-beta),
+which is one state in the return period. Highest-density contours enclose all but that probability.
+Contours by direct sampling leave that probability beyond every tangent.
+
+References
+----------
+S. R. Winterstein et al., Environmental parameters for extreme response: inverse FORM with omission
+factors, ICOSSAR 1993.
+A. F. Haselsteiner et al., Deriving environmental contours from highest density regions, Coastal
+Engineering 123 (2017).
+A. B. Huseby, E. Vanem and B. Natvig, A new approach to environmental contours for ocean engineering
+applications based on direct Monte Carlo simulations, Ocean Engineering 60 (2013).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+from scipy.spatial import HalfspaceIntersection
+from scipy.special import log_ndtr, ndtri
+
+from model.conventions import HOURS_PER_YEAR
+from model.environment.metocean.joint_distribution import (
+    WIND,
+    JointDistribution,
+    density,
+    to_physical,
+    to_standard,
+)
+
+_FULL_TURN = np.linspace(0, 2 * np.pi, 181)
+_LARGEST_SAMPLE = 20_000_000
+
+
+def reliability_index(return_period: float, state_duration: float = 1.0) -> float:
+    """Return beta, the radius of the contour: Phi^-1(1 - 1/n) for n states in the return period.
+
+    Parameters
+    ----------
+    return_period : float
+        [years]
+    state_duration : float
+        [h]
+
+    Raises
+    ------
+    ValueError
+        If the return period is no longer than two states.
+    """
+    states = return_period * HOURS_PER_YEAR / state_duration if state_duration > 0 else 0.0
+    if not states > 2:
+        raise ValueError(
+            f"a return period of {return_period:g} years is too short for sea states of "
+            f"{state_duration:g} h; give more than two sea states"
+        )
+    return float(-ndtri(1 / states))
+
+
+def exceedance_probability(beta: float) -> float:
+    """Return the probability per sea state of the half-space beyond a contour of radius beta."""
+    return float(np.exp(log_ndtr(-beta)))
+
+
+def iform_contour(distribution: JointDistribution, beta: float, count: int = 181) -> NDArray:
+    """Return the IFORM contour of two variables as a closed line.
+
+    Parameters
+    ----------
+    beta : float
+        From `reliability_index`.
+
+    Returns
+    -------
+    (count, 2) array
+        States in the order of the variables.
+    """
+    return to_physical(distribution, beta * _circle(np.linspace(0, 2 * np.pi, count)))
+
+
+def iform_surface(
+    distribution: JointDistribution, beta: float, levels: int = 61, around: int = 73
+) -> NDArray:
+    """Return the IFORM surface of three variables as isolines of the first variable.
+
+    Parameters
+    ----------
+    beta : float
+        From `reliability_index`.
+    around : int
+        Number of states on each isoline, a closed line.
+
+    Returns
+    -------
+    (levels, around, 3) array
+        States in the order of the variables.
+    """
+    polar = np.linspace(0, np.pi, levels)[:, None]
+    circle = np.sin(polar)[..., None] * _circle(np.linspace(0, 2 * np.pi, around))
+    first = np.broadcast_to(-np.cos(polar), circle.shape[:-1])
+    return to_physical(distribution, beta * np.concatenate([first[..., None], circle], axis=-1))
+
+
+def isoline(
+    distribution: JointDistribution, beta: float, value: float, angle: ArrayLike = _FULL_TURN
+) -> NDArray:
+    """Return the states of the IFORM surface at one value of the first variable.
+
+    Parameters
+    ----------
+    distribution : JointDistribution
+        Of three variables.
+    beta : float
+        From `reliability_index`.
+    value : float
+        Of the first variable, in its unit.
+    angle : (k,) array
+        Positions on the isoline [rad]: 0 is the largest second variable, pi/2 the largest third
+        variable given the median of the second. The default is a closed line.
+
+    Returns
+    -------
+    (k, 3) array
+
+    Raises
+    ------
+    ValueError
+        If the contour does not reach the value.
+    """
+    first, radius = _isoline_radius(distribution, beta, value)
+    circle = radius * _circle(angle)
+    first_column = np.full((len(circle), 1), first)
+    return to_physical(distribution, np.concatenate([first_column, circle], axis=-1))
+
+
+def crest(
+    distribution: JointDistribution, beta: float, value: float, kind: str = "max_hs"
+) -> NDArray:
+    """Return the state with the largest second or third variable on an isoline.
+
+    The largest second variable occurs at the median of the third, since it does not depend on it.
+
+    Parameters
+    ----------
+    distribution, beta, value
+        As in `isoline`.
+    kind : {"max_hs", "max_tp", "min_tp"}
+        Largest second variable, or largest or smallest third variable.
+
+    Returns
+    -------
+    (3,) array
+
+    Raises
+    ------
+    ValueError
+        If the contour does not reach the value or the kind is unknown.
+    """
+    first, radius = _isoline_radius(distribution, beta, value)
+    if kind == "max_hs":
+        return to_physical(distribution, np.array([first, radius, 0.0]))
+    sign = {"max_tp": 1.0, "min_tp": -1.0}
+    if kind not in sign:
+        raise ValueError(f"unknown kind of design point {kind!r}; use max_hs, max_tp or min_tp")
+
+    def period(u: NDArray) -> NDArray:
+        return sign[kind] * to_physical(distribution, np.insert(u, 0, first, axis=-1))[..., 2]
+
+    angle = _maximise_on_circle(period, radius)
+    return to_physical(
+        distribution, np.array([first, radius * np.cos(angle), radius * np.sin(angle)])
+    )
+
+
+def highest_sea(distribution: JointDistribution, beta: float) -> NDArray:
+    """Return the state (3) with the largest second variable of the whole IFORM surface."""
+
+    def state(u: NDArray) -> NDArray:
+        return to_physical(distribution, np.insert(u, 2, 0.0, axis=-1))
+
+    angle = _maximise_on_circle(lambda u: state(u)[..., 1], beta)
+    return state(beta * _circle(angle))
+
+
+def level_range(distribution: JointDistribution, beta: float) -> tuple[float, float]:
+    """Return the lowest and the highest value of the first variable on the contour."""
+    u = np.zeros((2, len(distribution.variables)))
+    u[:, 0] = -beta, beta
+    low, high = to_physical(distribution, u)[:, 0]
+    return float(low), float(high)
+
+
+def highest_density_contour(
+    distribution: JointDistribution, probability: float, count: int = 181
+) -> NDArray:
+    """Return the highest-density contour of two variables as a closed line.
+
+    The density falls to its level once along each ray from the mode, in the space of standard
+    normal variables.
+
+    Parameters
+    ----------
+    probability : float
+        Probability per state outside the contour.
+
+    Returns
+    -------
+    (count, 2) array
+    """
+    level = np.log(_highest_density_level(distribution, probability))
+    direction = _circle(np.linspace(0, 2 * np.pi, count))
+    axis = np.linspace(-4, 4, 161)
+    grid = np.stack(np.meshgrid(axis, axis, indexing="ij"), axis=-1)
+    mode = np.argmax(density(distribution, to_physical(distribution, grid)))
+    centre = grid.reshape(-1, 2)[mode]
+
+    def inside(radius: NDArray) -> NDArray:
+        states = to_physical(distribution, centre + radius[:, None] * direction)
+        with np.errstate(divide="ignore"):
+            return np.log(density(distribution, states)) > level
+
+    low, high = np.zeros(count), np.full(count, 12.0)
+    for _ in range(50):
+        middle = (low + high) / 2
+        within = inside(middle)
+        low, high = np.where(within, middle, low), np.where(within, high, middle)
+    return to_physical(distribution, centre + low[:, None] * direction)
+
+
+def sampled_contour(
+    distribution: JointDistribution, probability: float, rng: np.random.Generator, count: int = 91
+) -> NDArray:
+    """Return the contour of two variables by direct sampling: the polygon of its tangents.
+
+    The sample has fifty states beyond each tangent, and at most twenty million in all. States
+    within 2 of the origin of the standard normal variables are discarded at once, since no rare
+    half-plane contains them.
+
+    Parameters
+    ----------
+    probability : float
+        Probability per state beyond each tangent, 0.01 or less.
+    count : int
+        Number of tangents.
+
+    Returns
+    -------
+    (k, 2) array
+        Corners of the polygon, a closed line.
+
+    Raises
+    ------
+    ValueError
+        If the probability is above 0.01 or too small for the largest sample.
+    """
+    if not 10 / _LARGEST_SAMPLE <= probability <= 0.01:
+        raise ValueError(
+            f"the probability per sea state is {probability:g}; direct sampling needs "
+            f"{10 / _LARGEST_SAMPLE:g} to 0.01"
+        )
+    total, kept, drawn = min(int(50 / probability), _LARGEST_SAMPLE), [], 0
+    while drawn < total:
+        u = rng.standard_normal((min(1_000_000, total - drawn), 2))
+        drawn += len(u)
+        kept.append(to_physical(distribution, u[(u**2).sum(axis=1) > 4.0]))
+    return _tangent_polygon(np.concatenate(kept), max(int(total * probability), 1), count)
+
+
+def wind_factor(height: float, hub_height: float, exponent: float) -> float:
+    """Return the wind speed at a height over that at hub height, by a power law.
+
+    Parameters
+    ----------
+    height, hub_height : float
+        [m]
+    exponent : float
+        [-]
+
+    Raises
+    ------
+    ValueError
+        If a height is not positive.
+    """
+    if not (height > 0 and hub_height > 0):
+        raise ValueError(f"heights are {height:g} and {hub_height:g} m; both must be positive")
+    return (height / hub_height) ** exponent
+
+
+def _circle(angle: ArrayLike) -> NDArray:
+    return np.stack([np.cos(angle), np.sin(angle)], axis=-1)
+
+
+def _isoline_radius(
+    distribution: JointDistribution, beta: float, value: float
+) -> tuple[float, float]:
+    """Return the first standard normal variable of an isoline and the radius of the two others."""
+    if len(distribution.variables) != 3:
+        raise ValueError(
+            "an isoline needs three variables; the joint distribution has "
+            f"{', '.join(distribution.names)}"
+        )
+    first = float(to_standard(distribution, np.full(3, value, dtype=float))[0])
+    if not abs(first) <= beta:
+        low, high = level_range(distribution, beta)
+        name = "wind speed" if distribution.names[0] == WIND else distribution.names[0]
+        raise ValueError(
+            f"the contour does not reach a {name} of {value:g}: it goes from {low:.4g} to "
+            f"{high:.4g} (at the height of the fit)"
+        )
+    return first, float(np.sqrt(beta**2 - first**2))
+
+
+def _maximise_on_circle(function: Callable[[NDArray], NDArray], radius: float) -> float:
+    """Return the angle [rad] at which a smooth function of points (k, 2) of a circle is largest."""
+    centre, half = 0.0, np.pi
+    for _ in range(12):
+        angle = centre + half * np.linspace(-1, 1, 65)
+        centre = float(angle[np.argmax(function(radius * _circle(angle)))])
+        half /= 16
+    return centre
+
+
+def _highest_density_level(
+    distribution: JointDistribution, probability: float, points: int = 401
+) -> float:
+    """Return the density below which states of two variables have a probability in all.
+
+    The density is evaluated on a grid of the standard normal variables and ranked, so that the tail
+    is integrated, not sampled.
+    """
+    axis = np.linspace(-8, 8, points)
+    weight = np.exp(-0.5 * axis**2)
+    weight /= weight.sum()
+    grid = np.stack(np.meshgrid(axis, axis, indexing="ij"), axis=-1)
+    values = density(distribution, to_physical(distribution, grid)).ravel()
+    order = np.argsort(values)
+    below = np.cumsum(np.outer(weight, weight).ravel()[order])
+    values = values[order]
+    positive = values > 0
+    log_level = np.interp(np.log(probability), np.log(below[positive]), np.log(values[positive]))
+    return float(np.exp(log_level))
+
+
+def _tangent_polygon(states: NDArray, beyond: int, count: int) -> NDArray:
+    """Return the polygon (k, 2) of tangents that leave `beyond` of the states (n, 2) outside."""
+    mean, std = states.mean(axis=0), states.std(axis=0)
+    scaled = (states - mean) / std
+    normal = _circle(np.linspace(0, 2 * np.pi, count)[:-1])
+    rank = len(states) - beyond
+    along = (scaled[:, 0] * c + scaled[:, 1] * s for c, s in normal)
+    tangent = np.array([np.partition(a, rank)[rank] for a in along])
+    planes = np.column_stack([normal, -tangent])
+    corner = HalfspaceIntersection(planes, np.zeros(2)).intersections
+    corner = corner[np.argsort(np.arctan2(corner[:, 1], corner[:, 0]))]
+    return mean + std * np.vstack([corner, corner[:1]])

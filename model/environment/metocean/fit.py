@@ -1,0 +1,285 @@
+"""Fits of joint distributions to metocean records, their goodness and their uncertainty.
+
+Each variable is fitted separately, given at most one other. Maximum likelihood uses all states at
+once; the derivatives of the log-likelihood of every state give the steps and the bootstrap.
+Weighted least squares fits quantiles, the large ones most, and coefficients over classes of the
+other variable, as chapter 7 of [1] does.
+
+References
+----------
+A. F. Haselsteiner and K.-D. Thoben, Predicting wave heights for marine design by prioritizing
+extreme events in a global model, Renewable Energy 156 (2020).
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+from scipy.special import kolmogorov, ndtr, ndtri
+
+from model.conventions import freeze
+from model.environment.metocean.binned_fit import (
+    VariableForm,
+    checked_values,
+    constant_fit,
+    fit_classes,
+    fit_form,
+)
+from model.environment.metocean.joint_distribution import (
+    HEIGHT,
+    PERIOD,
+    WIND,
+    JointDistribution,
+    Variable,
+    log_density,
+    variable_from_normal,
+    variable_to_normal,
+)
+from model.environment.metocean.likelihood import Likelihood
+
+METHODS = ("likelihood", "least_squares")
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Goodness:
+    """Goodness of the fit of a distribution.
+
+    Attributes
+    ----------
+    free : int
+        Number of free coefficients.
+    aic : float
+        Akaike's information criterion.
+    ks_distance : float
+        Kolmogorov-Smirnov distance.
+    ks_probability : float
+        Probability of a larger distance for independent states. Hourly states are not independent.
+    model_quantiles, data_quantiles : (p,) array
+        For a QQ plot. Those of a conditional variable are standard normal variables.
+    """
+
+    log_likelihood: float
+    free: int
+    aic: float
+    ks_distance: float
+    ks_probability: float
+    model_quantiles: NDArray
+    data_quantiles: NDArray
+
+    def __post_init__(self) -> None:
+        freeze(self, model_quantiles=("p",), data_quantiles=("p",))
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class FittedVariable:
+    """One fitted variable."""
+
+    variable: Variable
+    form: VariableForm
+    goodness: Goodness
+    method: str
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Fit:
+    """A fitted joint distribution.
+
+    Attributes
+    ----------
+    count : int
+        Number of states.
+    """
+
+    model: JointDistribution
+    variables: tuple[FittedVariable, ...]
+    count: int
+
+
+def site_forms(wind: str = "exponentiated") -> tuple[VariableForm, ...]:
+    """Return the chain of [1], section 7.3: wind speed, Hs given it, Tp given Hs.
+
+    The variance of ln Tp tends to zero for large Hs (equation 7.12).
+
+    Parameters
+    ----------
+    wind : {"two_parameter", "three_parameter", "exponentiated"}
+        Weibull distribution of the wind speed.
+
+    Raises
+    ------
+    ValueError
+        If the wind distribution is unknown.
+    """
+    extra: dict[str, dict[str, str]] = {
+        "two_parameter": {},
+        "three_parameter": {"location": "constant"},
+        "exponentiated": {"exponent": "constant"},
+    }
+    if wind not in extra:
+        raise ValueError(f"unknown wind distribution {wind!r}; use one of {', '.join(extra)}")
+    weibull = {"scale": "constant", "shape": "constant"}
+    return (
+        VariableForm(name=WIND, family="weibull", forms=weibull | extra[wind]),
+        VariableForm(
+            name=HEIGHT, family="weibull", forms={"scale": "power", "shape": "power"}, given=WIND
+        ),
+        VariableForm(
+            name=PERIOD,
+            family="lognormal_variance",
+            forms={"mean_log": "power", "variance_log": "exponential"},
+            given=HEIGHT,
+            fixed={("variance_log", 0): 0.0},
+        ),
+    )
+
+
+def fit_joint(
+    states: Mapping[str, NDArray], forms: Sequence[VariableForm], method: str = "likelihood"
+) -> Fit:
+    """Return a joint distribution fitted to states.
+
+    Parameters
+    ----------
+    states : dict of str to (n,) array
+        Finite values by the name of the variable.
+    forms : sequence of VariableForm
+        In the order of the chain.
+    method : {"likelihood", "least_squares"}
+
+    Raises
+    ------
+    ValueError
+        If a variable is missing, there are too few states, values are outside the range of the
+        distribution, or the method is unknown.
+    """
+    if method not in METHODS:
+        raise ValueError(f"unknown method {method!r}; use one of {', '.join(METHODS)}")
+    lengths = {name: len(values) for name, values in states.items()}
+    missing = [f.name for f in forms if f.name not in states]
+    if missing or len(set(lengths.values())) != 1:
+        raise ValueError(
+            f"states hold {lengths}; the fit needs {', '.join(f.name for f in forms)}, all of one "
+            "length"
+        )
+    fitted = []
+    for form in forms:
+        given = states[form.given] if form.given else None
+        fitted.append(fit_variable(form, states[form.name], given, method))
+    return Fit(
+        model=JointDistribution(variables=tuple(f.variable for f in fitted)),
+        variables=tuple(fitted),
+        count=next(iter(lengths.values())),
+    )
+
+
+def fit_variable(
+    form: VariableForm, x: ArrayLike, given: ArrayLike | None = None, method: str = "likelihood"
+) -> FittedVariable:
+    """Return one variable fitted to values.
+
+    Parameters
+    ----------
+    x : (n,) array
+        Values.
+    given : (n,) array, optional
+        Values of the variable that the form depends on.
+    method : {"likelihood", "least_squares"}
+
+    Raises
+    ------
+    ValueError
+        If values are outside the range of the distribution or do not vary.
+    """
+    x = checked_values(form.name, x)
+    condition = None
+    start: dict[str, tuple[float, ...]]
+    if form.given is None or given is None:
+        start = {p: (value,) for p, value in constant_fit(form, x, method).items()}
+    else:
+        condition = checked_values(form.given, given)
+        classes = fit_classes(form, x, condition, method)
+        start = {p: fit_form(form, p, classes) for p in form.forms}
+    likelihood = Likelihood(form, x, condition, start)
+    if method == "likelihood" and "location" not in form.forms:
+        likelihood.maximise()
+    variable = likelihood.variable()
+    return FittedVariable(
+        variable=variable,
+        form=form,
+        goodness=_goodness(variable, x, condition, likelihood.free),
+        method=method,
+    )
+
+
+def _goodness(
+    variable: Variable, x: NDArray, given: NDArray | None, free: int, points: int = 400
+) -> Goodness:
+    """Return the goodness of fit of values x (n), given those of another variable (n)."""
+    n = len(x)
+    total = float(log_density(variable, x, given).sum())
+    u = np.sort(variable_to_normal(variable, x, given))
+    p = ndtr(u)
+    rank = np.arange(n)
+    distance = float(max(np.max((rank + 1) / n - p), np.max(p - rank / n)))
+    probabilities = (np.arange(points) + 0.5) / points
+    tail = 1 - np.geomspace(1 / points, 0.5 / n, 60) if n > points else np.array([])
+    probabilities = np.sort(np.concatenate([probabilities, tail]))
+    if given is None:
+        theory, data = (
+            variable_from_normal(variable, ndtri(probabilities)),
+            np.quantile(x, probabilities),
+        )
+    else:
+        theory, data = ndtri(probabilities), np.quantile(u, probabilities)
+    return Goodness(
+        log_likelihood=total,
+        free=free,
+        aic=2 * free - 2 * total,
+        ks_distance=distance,
+        ks_probability=float(kolmogorov(np.sqrt(n) * distance)),
+        model_quantiles=theory,
+        data_quantiles=data,
+    )
+
+
+def bootstrap(
+    fit: Fit, states: Mapping[str, NDArray], count: int = 200, block: int = 1, seed: int = 0
+) -> tuple[JointDistribution, ...]:
+    """Return joint distributions fitted to resampled states.
+
+    Blocks of consecutive states are drawn with replacement. Each replicate is one Newton step from
+    the fit, with each state weighted by how often it was drawn. That is exact to first order in the
+    deviation. A location is kept.
+
+    Parameters
+    ----------
+    fit : Fit
+        By likelihood.
+    states : dict of str to (n,) array
+        The states of the fit.
+    block : int
+        States in a block: 1 for independent states, some days for an hourly record.
+
+    Raises
+    ------
+    ValueError
+        If the fit is by least squares.
+    """
+    if any(v.method != "likelihood" for v in fit.variables):
+        raise ValueError("the bootstrap needs a fit by likelihood")
+    rng, n = np.random.default_rng(seed), fit.count
+    blocks = -(-n // block)
+    drawn = np.stack(
+        [np.bincount(rng.integers(blocks, size=blocks), minlength=blocks) for _ in range(count)]
+    ).astype(float)
+    replicates = []
+    for v in fit.variables:
+        given = states[v.form.given] if v.form.given else None
+        start = {p: v.variable.parameters[p].coefficients for p in v.form.forms}
+        likelihood = Likelihood(v.form, states[v.form.name], given, start)
+        replicates.append(likelihood.replicates(drawn, block))
+    return tuple(JointDistribution(variables=chain) for chain in zip(*replicates, strict=True))

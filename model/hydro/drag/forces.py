@@ -1,0 +1,425 @@
+"""Morison drag as forces: its statistical linearisation, and the terms of higher order."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from typing import Self, TypeGuard
+
+import numpy as np
+
+from model.conventions import STANDARD_GRAVITY
+from model.dynamics.dofs import PLATFORM, Body, Dofs
+from model.dynamics.excitation import Excitation
+from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
+from model.dynamics.motion import Motion
+from model.frequencies import integration_weights
+from model.hydro.drag.drift_damping import DriftDrag, changed_spectra, drag_in_groups, slow_drift
+from model.hydro.drag.elements import DragMembers, high_pass, joined_drag
+from model.hydro.drag.linearisation import (
+    HARMONIC,
+    DragElements,
+    DragProblem,
+    QuadraticDamping,
+    coefficients_at_rest,
+    damping_and_force,
+    drag_coefficients,
+    drag_problem,
+    elements_in_waves,
+    relative_covariance,
+)
+from model.hydro.drag.surface import SurfaceDrag
+from model.hydro.drag.third_order import (
+    ElementGroups,
+    PlatformRates,
+    ThirdOrderTerms,
+    group_elements,
+    third_order_terms,
+)
+from model.hydro.slow_drift import DriftingSea
+
+_MIN_AMPLITUDE = 1e-6  # of the largest; the powers of smaller ones underflow in single precision
+
+
+@dataclass(frozen=True, eq=False)
+class MorisonDrag(Force):
+    """Quadratic drag of members on a body, linearised for a Gaussian velocity (Borgman 1967).
+
+    Its result is the damping matrix (b, d, d). All members must have the same high-pass filter,
+    if any; the result is then the constant matrix that dissipates the same power.
+
+    Attributes
+    ----------
+    depth, gravity : float
+        For the wave kinematics [m], [m/s²].
+    current : (e, 3) array, optional
+        Steady current at the members [m/s]. Its mean force is not part of this force.
+    quadratic_damping, quadratic_motion : (r, r), (r, d) array, optional
+        See `QuadraticDamping`. By default it acts on the body's degrees of freedom.
+    model : str
+        Velocity of the linearisation: "relative" between water and element, "body" of the element
+        alone, or "global" with one coefficient for all strips and one for all end plates.
+    designs : int
+        Number of designs whose members are listed one after another; see `stack`.
+    doppler : tuple of float
+        Surface current (x, y) [m/s] that shifts the wave kinematics; empty for none.
+    """
+
+    members: DragMembers
+    depth: float
+    body: Body = PLATFORM
+    name: str = "Morison drag"
+    gravity: float = STANDARD_GRAVITY
+    current: np.ndarray | None = None
+    quadratic_damping: np.ndarray | None = None
+    quadratic_motion: np.ndarray | None = None
+    model: str = "relative"
+    designs: int = 1
+    doppler: tuple[float, ...] = ()
+    _elements: dict[tuple[bytes, bytes], DragElements] = field(
+        default_factory=dict, init=False, repr=False
+    )
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "dofs", self.body.dofs)
+        if np.any(self.members.cutoff != self.cutoff):
+            raise ValueError(f"force {self.name!r}: use one MorisonDrag for each cut-off frequency")
+
+    @property
+    def cutoff(self) -> float:
+        """Of the high-pass filter on the relative velocity [rad/s]."""
+        return float(self.members.cutoff.max(initial=0.0))
+
+    def filtered(self, motion: Motion) -> Motion:
+        """Return a motion with the spectra of the filtered one."""
+        if not self.cutoff:
+            return motion
+        gain = np.abs(high_pass(motion.omega, self.cutoff))
+        return replace(motion, amplitude=gain * motion.amplitude)
+
+    @classmethod
+    def stack(cls, designs: Sequence[Self]) -> MorisonDrag:
+        """Fill up the members of each design with elements that have no drag."""
+        damping = np.array([design.quadratic_damping for design in designs])
+        if np.any(damping != damping[0]):
+            raise ValueError("the designs of a batch need the same quadratic damping matrix")
+        index, parts = np.arange(max(len(design.members) for design in designs)), []
+        for members in (design.members for design in designs):
+            padded = members.take(np.minimum(index, len(members) - 1))
+            parts.append(replace(padded, factor=padded.factor * (index < len(members))))
+        return replace(designs[0], members=joined_drag(parts), designs=len(designs))
+
+    def elements(self, omega: np.ndarray, heading: np.ndarray) -> DragElements:
+        """Return the elements in unit waves; those of the last grid are kept."""
+        key = omega.tobytes(), heading.tobytes()
+        if key not in self._elements:
+            self._elements.clear()
+            self._elements[key] = elements_in_waves(
+                self.members,
+                omega,
+                heading,
+                depth=self.depth,
+                gravity=self.gravity,
+                current=None if self.cutoff else self.current,
+                body=self.body,
+                designs=self.designs,
+                doppler=self.doppler,
+            )
+        return self._elements[key]
+
+    def problem(self, excitation: Excitation) -> DragProblem:
+        """Return the part of the linearisation that does not depend on the motion."""
+        matrix, motion, unit = self.quadratic_damping, self.quadratic_motion, np.eye(len(self.dofs))
+        gain = np.abs(high_pass(excitation.omega, self.cutoff))
+        problem = drag_problem(
+            self.elements(excitation.omega, excitation.heading),
+            QuadraticDamping(
+                0 * unit if matrix is None else matrix, unit if motion is None else motion
+            ),
+            self.model,
+            excitation.wave_spectrum * (gain**2 * integration_weights(excitation.omega)),
+        )
+        return replace(problem, harmonic=excitation.regular)
+
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
+        """Return the drag with the wave kinematics at the undisplaced members."""
+        if self.cutoff:
+            return _FilteredDrag(self.problem(excitation), self, excitation.omega)
+        return _LinearDrag(self.problem(excitation))
+
+
+@dataclass(frozen=True, eq=False)
+class _LinearDrag(LinearisedForce):
+    problem: DragProblem
+
+    def initial(self) -> np.ndarray:
+        return coefficients_at_rest(self.problem)
+
+    def terms(self, coefficients: np.ndarray) -> LinearTerms:
+        damping, force = damping_and_force(self.problem, coefficients)
+        return LinearTerms(
+            damping=damping, excitation=None if force is None else np.moveaxis(force, -1, 1)
+        )
+
+    def update(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
+        return drag_coefficients(self.problem, *_velocity_products(self.problem, motion))
+
+    def result(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
+        return damping_and_force(self.problem, coefficients)[0]
+
+
+@dataclass(frozen=True, eq=False)
+class _FilteredDrag(_LinearDrag):
+    drag: MorisonDrag
+    omega: np.ndarray
+
+    def terms(self, coefficients: np.ndarray) -> LinearTerms:
+        damping, force = damping_and_force(self.problem, coefficients)
+        transfer = high_pass(self.omega, self.drag.cutoff)
+        return LinearTerms(
+            dynamic_stiffness=(1j * self.omega * transfer)[:, None, None] * damping[:, None],
+            excitation=None if force is None else np.moveaxis(transfer * force, -1, 1),
+        )
+
+    def update(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
+        return super().update(self.drag.filtered(motion), coefficients)
+
+    def result(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
+        both = (self.drag.filtered(motion), motion)
+        passed, total = (np.einsum("bii->bi", m.velocity_covariance) for m in both)
+        gain = np.sqrt(passed / np.where(total > 0, total, 1.0))
+        return gain[..., None] * super().result(motion, coefficients) * gain[:, None]
+
+
+def _velocity_products(problem: DragProblem, motion: Motion) -> tuple[np.ndarray, np.ndarray]:
+    """Return the covariance of the body's velocities, and their products with the waves."""
+    m = problem.elements.water.shape[-2]
+    return motion.velocity_covariance, motion.velocity[:, :, :m] * motion.amplitude[:, None, :m]
+
+
+def _rates(problem: DragProblem, motion: Motion) -> PlatformRates:
+    """Return the velocities due to waves and to other causes, in single precision."""
+    m = problem.elements.water.shape[-2]
+    kept = motion.amplitude > _MIN_AMPLITUDE * motion.amplitude.max(axis=-1, keepdims=True)
+    velocity = (motion.velocity * kept[:, None]).astype(np.complex64)
+    others = velocity[:, :, m:]
+    return PlatformRates(
+        omega=motion.omega.astype(np.float32),
+        amplitude=(motion.amplitude * kept)[:, :m].astype(np.float32),
+        waves=np.ascontiguousarray(velocity[:, :, :m]),
+        others=(others[:, :, None] * others[:, None].conj()).sum(axis=3),
+    )
+
+
+def _receptance(motion: Motion) -> np.ndarray:
+    return motion.receptance().astype(np.complex64, order="C")
+
+
+def _groups(problem: DragProblem, motion: Motion, rates: PlatformRates) -> ElementGroups:
+    """Return the groups of elements with similar velocities."""
+    elements = problem.elements.rounded()
+    covariance = relative_covariance(problem, *_velocity_products(problem, motion))
+    return group_elements(elements, problem.quadratic, covariance, rates)
+
+
+@dataclass(frozen=True, eq=False)
+class ThirdOrderDrag(Force):
+    """The cubic term of a Morison drag, which its linearisation omits; see `third_order`."""
+
+    drag: MorisonDrag
+    name: str = "third-order drag"
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "dofs", self.drag.dofs)
+
+    @classmethod
+    def stack(cls, designs: Sequence[Self]) -> Force:
+        """Stack the Morison drag of the designs."""
+        return replace(designs[0], drag=MorisonDrag.stack([design.drag for design in designs]))
+
+    def linearise(
+        self, position: np.ndarray, excitation: Excitation
+    ) -> LinearTerms | LinearisedForce:
+        """Return the force, which is evaluated once drag and moorings have converged."""
+        if excitation.regular:  # the expansion is for Gaussian velocities
+            return LinearTerms()
+        has_qtf = _has_qtf(excitation) and not self.drag.cutoff
+        return _CubicDrag(self.drag.problem(excitation), self.drag, excitation.omega, has_qtf)
+
+
+@dataclass(frozen=True, eq=False)
+class _CubicCoefficients:
+    groups: ElementGroups
+    terms: ThirdOrderTerms
+    linear: np.ndarray  # drag coefficients of the motion that the terms belong to
+
+
+@dataclass(frozen=True, eq=False)
+class _CubicDrag(LinearisedForce):
+    problem: DragProblem
+    drag: MorisonDrag
+    omega: np.ndarray
+    has_qtf: bool  # to which `DriftDamping` adds the quadratic term
+    stage = 3
+
+    @property
+    def transfer(self) -> np.ndarray:
+        return high_pass(self.omega, self.drag.cutoff).astype(np.complex64)
+
+    def terms(self, coefficients: _CubicCoefficients) -> LinearTerms:
+        terms = coefficients.terms
+        return LinearTerms(
+            dynamic_stiffness=np.moveaxis(
+                1j * self.omega.astype(np.float32) * self.transfer * terms.damping, -1, 1
+            ),
+            excitation=np.moveaxis(self.transfer * terms.wave_force, -1, 1),
+            residual_psd=np.moveaxis(terms.force_spectrum, -1, 1),
+        )
+
+    def update(self, motion: Motion, coefficients: _CubicCoefficients | None) -> _CubicCoefficients:
+        filtered = self.drag.filtered(motion)
+        rates = _rates(self.problem, filtered)
+        groups = coefficients.groups if coefficients else _groups(self.problem, filtered, rates)
+        if self.has_qtf:
+            groups = replace(groups, quadratic=0 * groups.quadratic)
+        terms = third_order_terms(groups, rates, self.transfer * _receptance(motion))
+        return _CubicCoefficients(groups, terms, self._linear(motion))
+
+    def residual(self, motion: Motion, coefficients: _CubicCoefficients) -> np.ndarray:
+        return relative_change(coefficients.linear, self._linear(motion))
+
+    def result(self, motion: Motion, coefficients: _CubicCoefficients) -> np.ndarray:
+        return np.abs(coefficients.terms.kurtosis).max(axis=1)
+
+    def _linear(self, motion: Motion) -> np.ndarray:
+        motion = self.drag.filtered(motion)
+        return drag_coefficients(self.problem, *_velocity_products(self.problem, motion))
+
+
+@dataclass(frozen=True, eq=False)
+class MeanDrag(Force):
+    """The mean drag of the oscillating relative velocity, in a current or on one-sided plates."""
+
+    drag: MorisonDrag
+    name: str = "mean drag in waves and current"
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "dofs", self.drag.dofs)
+
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
+        """Return the force, whose coefficients are those of the elements (b, 2 e) [N]."""
+        return _MeanDrag(self.drag.problem(excitation), self.drag)
+
+
+@dataclass(frozen=True, eq=False)
+class _MeanDrag(LinearisedForce):
+    problem: DragProblem
+    drag: MorisonDrag
+    stage = 2
+
+    def terms(self, coefficients: np.ndarray) -> LinearTerms:
+        return LinearTerms(mean_force=coefficients @ self.problem.elements.motion[0])
+
+    def update(self, motion: Motion, coefficients: np.ndarray | None) -> np.ndarray:
+        products = _velocity_products(self.problem, self.drag.filtered(motion))
+        increase = self.problem.elements.mean_force(relative_covariance(self.problem, *products))
+        return increase.reshape(len(increase), -1)
+
+
+@dataclass(frozen=True, eq=False)
+class DriftDamping(Force):
+    """The contribution of a Morison drag to the difference-frequency QTF; see `drift_damping`.
+
+    It is a perturbation of the response with linearised drag, and is evaluated once.
+    """
+
+    drag: MorisonDrag
+    surface: SurfaceDrag | None = None
+    name: str = "drift damping"
+    dofs: Dofs = PLATFORM.dofs
+
+    def linearise(
+        self, position: np.ndarray, excitation: Excitation
+    ) -> LinearTerms | LinearisedForce:
+        """Return the force, which acts on the slow drift of long-crested seas only."""
+        if not _has_qtf(excitation):
+            return LinearTerms()
+        return _DriftDamping(self.drag.problem(excitation), excitation, self.surface)
+
+
+class _DriftDamping(LinearisedForce):
+    stage = 3
+
+    def __init__(self, problem: DragProblem, sea: DriftingSea, surface: SurfaceDrag | None):
+        self.problem, self.omega = problem, sea.omega
+        self.drift = slow_drift(sea.drift, sea.waves[:, 0], sea.heading[0], surface)
+
+    def terms(self, coefficients: DriftDrag) -> LinearTerms:
+        change = changed_spectra(self.drift, coefficients, self.omega)
+        return LinearTerms(residual_psd=change, mean_force=coefficients.mean_force)
+
+    def update(self, motion: Motion, coefficients: None) -> DriftDrag:
+        rates = _rates(self.problem, motion)
+        groups = _groups(self.problem, motion, rates)
+        asymmetric = self.problem.elements.asymmetric
+        return drag_in_groups(self.drift, groups, rates, _receptance(motion), asymmetric)
+
+    def residual(self, motion: Motion, coefficients: DriftDrag) -> np.ndarray:
+        return np.zeros(len(motion.mean))
+
+
+def _has_qtf(excitation: Excitation) -> TypeGuard[DriftingSea]:
+    """Return whether `DriftDamping` acts."""
+    return isinstance(excitation, DriftingSea) and len(excitation.heading) == 1
+
+
+@dataclass(frozen=True, eq=False)
+class SplashZoneDrag(Force):
+    """The linear part of the drag above still water, and its mean unless `DriftDamping` has it."""
+
+    surface: SurfaceDrag
+    name: str = "drag above still water"
+    dofs: Dofs = PLATFORM.dofs
+
+    def linearise(
+        self, position: np.ndarray, excitation: Excitation
+    ) -> LinearTerms | LinearisedForce:
+        """Return the force; its coefficients (b, 6, 3 e + 1) are `linear_force` and the mean."""
+        if _has_qtf(excitation) and not any(self.surface.current):
+            return LinearTerms()
+        return _SplashZone(self.surface, excitation)
+
+
+class _SplashZone(LinearisedForce):
+    stage = 2
+
+    def __init__(self, surface: SurfaceDrag, sea: Excitation):
+        self.surface, self.omega, self.has_mean = surface, sea.omega, not _has_qtf(sea)
+        self.scale = HARMONIC**0.5 if sea.regular else 1.0
+        waves = [np.vstack(surface.in_waves(sea.omega, heading)) for heading in sea.heading]
+        self.waves = np.stack(waves, axis=1)  # (3 e, m, n): velocities, then elevations
+
+    def terms(self, coefficients: np.ndarray) -> LinearTerms:
+        linear, count = coefficients[..., :-1], len(self.surface.motion)
+        return LinearTerms(
+            damping=linear[..., :count] @ self.surface.motion,
+            dynamic_stiffness=(linear[..., count:] @ self.surface.rise)[:, None]
+            + 0j * self.omega[:, None, None],
+            excitation=np.moveaxis(np.tensordot(linear, self.waves, axes=1), -1, 1),
+            mean_force=coefficients[..., -1],
+        )
+
+    def update(self, motion: Motion, coefficients: np.ndarray | None) -> np.ndarray:
+        surface, waves = self.surface, self.waves.reshape(len(self.waves), -1)
+        amplitude, rate, displacement = (
+            a.reshape(*a.shape[:2], -1)[..., : waves.shape[1]]
+            for a in (motion.amplitude[:, None], motion.velocity, motion.displacement)
+        )
+        body = np.hstack([surface.motion @ rate, surface.rise @ displacement])
+        velocity, elevation = np.hsplit(amplitude * waves - body, [len(surface.motion)])
+        relative = velocity * self.scale, elevation / self.scale  # with the same covariance
+        out = np.zeros((len(body), len(PLATFORM.dofs), len(waves) + 1))
+        out[..., -1] = self.has_mean * surface.mean_force(*relative)
+        if any(surface.current):
+            out[..., :-1] = surface.linear_force(*relative)
+        return out

@@ -1,0 +1,212 @@
+"""Members and joints with the coefficients of Morison's equation, and the masses that they carry.
+
+The coefficients have the definitions of OpenFAST's HydroDyn.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from functools import cached_property, partial
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.dynamics.rigid_body import RigidBody
+from model.hydro.strip.shape import MemberShape, Solids
+
+
+@dataclass(frozen=True)
+class FaceDrag:
+    """Options of the drag normal to a flat face.
+
+    Attributes
+    ----------
+    one_sided : bool
+        Whether the drag acts only while the water moves away from the face, with twice the size.
+    cutoff : float
+        Of a first-order high-pass filter on the relative velocity [rad/s]; zero for none.
+    unfiltered : float
+        Fraction of the drag that is computed with the unfiltered velocity.
+
+    References
+    ----------
+    L. Wang, A. Robertson, J. Jonkman and Y.-H. Yu, Renewable Energy 187 (2022) 282-301.
+    """
+
+    one_sided: bool = False
+    cutoff: float = 0.0
+    unfiltered: float = 1.0
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class StripMember(MemberShape):
+    """A member whose coefficients vary linearly from start to end (their first axis).
+
+    Attributes
+    ----------
+    drag, added_mass : (2, 2) array
+        Cd and Ca for a flow normal to side A and to side B.
+    pressure, buoyancy : (2,) array
+        Cp and Cb.
+    axial_drag, axial_added_mass, axial_pressure : (2,) array
+        AxCd, AxCa and AxCp, which act where the member tapers.
+    growth, growth_density : (2,) array
+        Thickness [m] and density [kg/m³] of marine growth. The section includes it.
+    potential : bool
+        Whether the potential flow includes the member, which then has drag only.
+    diffracts : bool
+        Whether the inertia coefficient of MacCamy and Fuchs replaces Ca + Cp.
+    faces : (FaceDrag, FaceDrag), optional
+        For sides A and B, if the drag acts on the four faces instead of the axis.
+    """
+
+    drag: NDArray = field(default_factory=partial(np.zeros, (2, 2)))
+    added_mass: NDArray = field(default_factory=partial(np.ones, (2, 2)))
+    pressure: NDArray = field(default_factory=partial(np.ones, 2))
+    buoyancy: NDArray = field(default_factory=partial(np.ones, 2))
+    axial_drag: NDArray = field(default_factory=partial(np.zeros, 2))
+    axial_added_mass: NDArray = field(default_factory=partial(np.zeros, 2))
+    axial_pressure: NDArray = field(default_factory=partial(np.ones, 2))
+    growth: NDArray = field(default_factory=partial(np.zeros, 2))
+    growth_density: NDArray = field(default_factory=partial(np.zeros, 2))
+    potential: bool = False
+    diffracts: bool = False
+    faces: tuple[FaceDrag, ...] = ()
+
+    @classmethod
+    def of(cls, shape: MemberShape, **coefficients) -> StripMember:
+        """Return a member with the geometry of any other."""
+        geometry = {key: getattr(shape, key) for key in MemberShape.__dataclass_fields__}
+        return cls(**geometry, **coefficients)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Joint:
+    """Ends of members that meet in a point. Opposite ends cover each other.
+
+    Attributes
+    ----------
+    ends : tuple of (StripMember, int)
+        Each member with 0 for its start or 1 for its end.
+    drag, added_mass, pressure : float
+        AxCd, AxCa and AxCp.
+    """
+
+    ends: tuple[tuple[StripMember, int], ...]
+    drag: float = 0.0
+    added_mass: float = 0.0
+    pressure: float = 1.0
+    face: FaceDrag = FaceDrag()
+
+    @property
+    def position(self) -> NDArray:
+        """The common point (3,) [m]."""
+        member, end = self.ends[0]
+        return member.end if end else member.start
+
+    def outward(self, power: int, *, potential: bool = False) -> NDArray:
+        """Return the sum (3,) of π Rⁿ times the outward normal; n = 2 gives the exposed area.
+
+        Members of the potential flow count only if `potential` is true.
+        """
+        ends = [(m, k) for m, k in self.ends if potential or not m.potential]
+        terms = ((2 * k - 1) * m.frame[2] * (m.diameters[k] / 2) ** power for m, k in ends)
+        return np.pi * sum(terms, np.zeros(3))
+
+
+@dataclass(frozen=True, eq=False)
+class Members:
+    """The strip-theory model of a hull.
+
+    Attributes
+    ----------
+    segments : tuple of StripMember
+        A member whose properties are piecewise linear has several, all with its name.
+    diffraction_diameter : float
+        For which the coefficient of MacCamy and Fuchs is evaluated [m].
+    """
+
+    segments: tuple[StripMember, ...] = ()
+    joints: tuple[Joint, ...] = ()
+    diffraction_diameter: float = 0.0
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """The name of each member, once."""
+        return tuple(dict.fromkeys(m.name for m in self.segments))
+
+    @property
+    def points(self) -> NDArray:
+        """Both ends (2 m, 3) of all segments [m]."""
+        return np.reshape([(m.start, m.end) for m in self.segments], (-1, 3))
+
+    @cached_property
+    def floating(self) -> tuple[StripMember, ...]:
+        """The segments outside the potential flow that reach into the water."""
+        outside = (m for m in self.segments if not m.potential)
+        return tuple(m for m in outside if m.start[2] < 0 or m.panels()[..., 2].min() < 0)
+
+    @cached_property
+    def length_scale(self) -> float:
+        """Cube root of the submerged volume [m], at least a tenth of the longest member."""
+        if not self.segments:
+            return 0.0
+        solids, wet = Solids(self.segments), [m.fraction_below(0.0) for m in self.segments]
+        volume = solids.moments(0.0, np.array(wet))[:, 3, 3].sum()
+        return float(max(np.cbrt(volume), solids.length.max() / 10))
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Filling:
+    """Fluid ballast, which moves with the hull as a solid.
+
+    Attributes
+    ----------
+    tanks : tuple of MemberShape
+        The insides of the filled members.
+    level : float
+        Each tank is full up to the section in which its axis reaches this elevation [m].
+    density : float or None
+        [kg/m³], None for that of the sea.
+    """
+
+    tanks: tuple[MemberShape, ...]
+    level: float
+    density: float | None
+
+
+def ballast_body(fillings: Sequence[Filling], density: float) -> RigidBody | None:
+    """Return the fluid in filled members, if there is any, for a sea of a density [kg/m³]."""
+    moments = np.zeros((4, 4))
+    for filling in (f for f in fillings if f.tanks):
+        full = np.array([tank.fraction_below(filling.level) for tank in filling.tanks])
+        volume = Solids(filling.tanks).moments(0.0, full).sum(axis=0)
+        moments += volume * (density if filling.density is None else filling.density)
+    return _body(moments)
+
+
+def growth_body(members: Members) -> RigidBody | None:
+    """Return the marine growth on the sides and ends of members outside the potential flow."""
+    moments = np.zeros((4, 4))
+    nodes, weights = np.polynomial.legendre.leggauss(3)
+    along = (nodes + 1) / 2
+    for m in (m for m in members.segments if m.growth.any() and not m.potential):
+        outer, inner = Solids([m, m.resized(m.size - 2 * m.growth[:, None])]).sections(along[None])
+        density = np.interp(along, [0, 1], m.growth_density)
+        moments += np.tensordot(m.length * weights / 2 * density, outer - inner, axes=1)
+    for joint in members.joints:
+        (m, end), point = joint.ends[0], np.append(joint.position, 1.0)
+        if (per_area := m.growth[end] * m.growth_density[end]) and (disk := joint.outward(4)).any():
+            size = np.linalg.norm(disk)
+            moments += per_area * np.linalg.norm(joint.outward(2)) * np.outer(point, point)
+            moments[:3, :3] += per_area / 4 * (size * np.eye(3) - np.outer(disk, disk) / size)
+    return _body(moments)
+
+
+def _body(moments: NDArray) -> RigidBody | None:
+    if not (mass := float(moments[3, 3])) > 0:
+        return None
+    centre = moments[:3, 3] / mass
+    second = moments[:3, :3] - mass * np.outer(centre, centre)
+    return RigidBody(mass=mass, centre=centre, inertia=np.trace(second) * np.eye(3) - second)

@@ -1,0 +1,236 @@
+"""Manufacturing cost of hull, ballast, mooring lines and anchors ([1], section 8.3.1).
+
+The account holds what follows from dimensions, without towing, installation and turbine. Standard
+plates are joined by welds as wide as the plates are thick.
+
+References
+----------
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from itertools import cycle
+
+import numpy as np
+
+from model.mooring.system import MooringState
+from model.sizing.anchors import SAFETY, drag_anchor_mass, suction_pile_size
+from model.sizing.floater import MooredHull
+from model.sizing.hull import Plating
+from model.sizing.station_keeping import LineSection
+
+# submerged arc welding, double K butt weld (Zhou et al. 2021, in [1] eq. 8.5): minutes per metre at
+# a width in mm
+WELD_RATE, WELD_POWER = 0.1053, 1.94
+EXTRA_TIME = 0.3  # T3 over T2: slag, electrodes, turning
+
+
+@dataclass(frozen=True, kw_only=True)
+class Prices:
+    """Prices; the defaults are those of [1], table 24.
+
+    Attributes
+    ----------
+    steel, concrete, chain, wire, drag_anchor, pile : float
+        [EUR/kg]
+    polyester : float
+        [EUR/kg]; MoorPy 1.3 has 10.4 USD/kg.
+    labour : float
+        [EUR/h]
+    paint : float
+        [EUR/m²]
+    """
+
+    steel: float = 0.5
+    concrete: float = 0.1
+    labour: float = 17.05
+    chain: float = 2.0
+    wire: float = 1.60
+    polyester: float = 10.0
+    drag_anchor: float = 6.706
+    pile: float = 10.250
+    paint: float = 12.5
+
+
+@dataclass(frozen=True, kw_only=True)
+class PlateLayout:
+    """Plates as delivered, and how they are joined.
+
+    Attributes
+    ----------
+    length, width : float
+        [m]
+    difficulty : float
+        C1 Θ of [1], equation 8.4 [-].
+    """
+
+    length: float = 10.0
+    width: float = 4.0
+    difficulty: float = 1.0
+
+    @property
+    def seam(self) -> float:
+        """Weld per area [m/m²]: neighbouring plates share their edges."""
+        return (self.length + self.width) / (self.length * self.width)
+
+
+@dataclass(frozen=True, kw_only=True)
+class WeldTimes:
+    """Times of fabrication [min]: preparation T1, welding T2, additional work T3."""
+
+    preparation: float
+    welding: float
+    additional: float
+
+    @property
+    def hours(self) -> float:
+        """Their sum [h]."""
+        return (self.preparation + self.welding + self.additional) / 60
+
+
+def weld_times(plating: Sequence[Plating], layout: PlateLayout | None = None) -> WeldTimes:
+    """Return the times of welding.
+
+    T1 = C1 Θ √(k ρ V) for the k plates of each part; T2 = Σ C2 a^m L with the weld's width a [mm]
+    that of the plate.
+
+    References
+    ----------
+    [1], equations 8.4 and 8.5.
+    """
+    layout = layout or PlateLayout()
+    plates = [np.ceil(p.area / (layout.length * layout.width)) for p in plating]
+    preparation = sum(
+        layout.difficulty * np.sqrt(k * p.mass) for k, p in zip(plates, plating, strict=True)
+    )
+    welding = sum(
+        WELD_RATE * (1e3 * p.thickness) ** WELD_POWER * layout.seam * p.area for p in plating
+    )
+    return WeldTimes(preparation=preparation, welding=welding, additional=EXTRA_TIME * welding)
+
+
+@dataclass(frozen=True, kw_only=True)
+class CostItem:
+    """One line of the account.
+
+    Attributes
+    ----------
+    price : float
+        Per unit [EUR].
+    """
+
+    name: str
+    quantity: float
+    unit: str
+    price: float
+
+    @property
+    def cost(self) -> float:
+        """Cost [EUR]."""
+        return self.quantity * self.price
+
+
+def cost_items(
+    plating: Sequence[Plating],
+    ballast: float,
+    lines: Mapping[str, float],
+    anchor_mass: float,
+    *,
+    anchor: str = "drag",
+    prices: Prices | None = None,
+    layout: PlateLayout | None = None,
+) -> tuple[CostItem, ...]:
+    """Return the account of a foundation.
+
+    Parameters
+    ----------
+    ballast, anchor_mass : float
+        Total masses [kg].
+    lines : mapping
+        Total mass [kg] of "chain", "wire" or "polyester".
+    anchor : {"drag", "suction pile"}
+
+    Raises
+    ------
+    ValueError
+        For an unknown line or anchor.
+
+    References
+    ----------
+    [1], equation 8.6.
+    """
+    prices = prices or Prices()
+    materials = {"chain": prices.chain, "wire": prices.wire, "polyester": prices.polyester}
+    anchors = {"drag": prices.drag_anchor, "suction pile": prices.pile}
+    for value, known, kind in (
+        *((line, materials, "line") for line in lines),
+        (anchor, anchors, "anchor"),
+    ):
+        if value not in known:
+            raise ValueError(f"unknown {kind} {value!r}; use one of {', '.join(known)}")
+    rows = (
+        ("Steel of the hull", sum(p.mass for p in plating), "kg", prices.steel),
+        ("Concrete ballast", ballast, "kg", prices.concrete),
+        ("Welding", weld_times(plating, layout).hours, "h", prices.labour),
+        ("Paint", sum(p.area for p in plating), "m2", prices.paint),
+        *((f"Mooring lines ({line})", mass, "kg", materials[line]) for line, mass in lines.items()),
+        (f"Anchors ({anchor})", anchor_mass, "kg", anchors[anchor]),
+    )
+    return tuple(
+        CostItem(name=name, quantity=quantity, unit=unit, price=price)
+        for name, quantity, unit, price in rows
+    )
+
+
+def floater_cost(
+    floater: MooredHull,
+    sections: Sequence[LineSection],
+    line_kind: str,
+    loaded: MooringState,
+    *,
+    anchor: str = "drag",
+    soil: str = "mk5_very_soft_clay",
+    safety: float = SAFETY,
+    prices: Prices | None = None,
+    layout: PlateLayout | None = None,
+) -> tuple[CostItem, ...]:
+    """Return the cost items of a moored hull with its anchors.
+
+    Parameters
+    ----------
+    sections : sequence of LineSection
+        Of one leg, from the anchor to the fairlead.
+    line_kind : {"chain", "wire", "tendon", "taut", "semi_taut"}
+    loaded : MooringState
+        The lines under the load for which the anchors are sized.
+    anchor : {"drag", "pile"}
+        Tendons and taut legs pull upwards, so they have suction piles in any case.
+    """
+    capacity = safety * loaded.anchor_tension[floater.anchored].max()
+    if anchor == "drag" and line_kind not in ("tendon", "taut"):
+        anchor_mass = drag_anchor_mass(capacity, soil)
+    else:
+        anchor_mass = suction_pile_size(capacity, "soft_clay" if anchor == "drag" else soil)[3]
+        anchor = "suction pile"
+    line_masses = floater.mooring.length * floater.mooring.mass_per_length
+    by_material: dict[str, float] = defaultdict(float)
+    for section, mass in zip(cycle(sections), line_masses.tolist()):
+        by_material[section.kind] += mass
+    return cost_items(
+        floater.hull.plating,
+        floater.ballast_mass,
+        by_material,
+        floater.anchored.sum() * float(anchor_mass),
+        anchor=anchor,
+        prices=prices,
+        layout=layout,
+    )
+
+
+def total_cost(items: Sequence[CostItem]) -> float:
+    """Return the sum of an account [EUR]."""
+    return sum(item.cost for item in items)

@@ -1,0 +1,236 @@
+"""A hull as a set of members: its geometry, hydrostatics, steel and ballast tanks.
+
+Coordinates refer to the tower axis at still water. Members must not overlap, except for holes.
+`model.hydro.strip.shape` defines the "moments" of a body.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+
+import numpy as np
+from numpy.typing import NDArray
+from scipy.optimize import brentq
+
+from model.hydro.strip.members import Joint, Members, StripMember
+from model.hydro.strip.shape import MemberShape, Solids, unit_stiffness
+
+STEEL_DENSITY = 7850.0  # kg/m³
+CONCRETE_DENSITY = 2400.0  # kg/m³
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Member(MemberShape):
+    """A member with the steel and the drag of a hull design.
+
+    Attributes
+    ----------
+    part : str
+        Item of the plating to which its steel belongs.
+    drag, axial_drag : float
+        Transverse drag coefficient Cd, and HydroDyn's AxCd at the start.
+    wall : float
+        Mean plate thickness, stiffeners included [m].
+    plated : (float, float)
+        Fractions of the sections at start and end that are closed by plates.
+    ballast : bool
+        Whether ballast may fill it.
+    hole : bool
+        Whether it is an opening in another member, such as a moonpool.
+    """
+
+    part: str = "Hull"
+    drag: float
+    axial_drag: float = 0.0
+    wall: float = 0.0
+    plated: tuple[float, float] = (1.0, 1.0)
+    ballast: bool = False
+    hole: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class Plating:
+    """Steel surfaces of one thickness [m], with their area at mid-thickness [m²]."""
+
+    name: str
+    area: float
+    thickness: float
+
+    @property
+    def mass(self) -> float:
+        """Mass of the steel [kg]."""
+        return STEEL_DENSITY * self.area * self.thickness
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Hull:
+    """A hull at its design draft. `model.sizing.families` builds the usual ones.
+
+    Attributes
+    ----------
+    fairleads : (l, 3) array
+        Points at which mooring lines or tendons are attached [m].
+    ballast_density : float
+        [kg/m³]
+    family : str
+        "semi", "spar", "barge" or "tlp". It selects the symmetry of the panel mesh.
+    dimensions : mapping
+        Main dimensions of a semisubmersible, by which a coefficient database is indexed.
+    """
+
+    members: tuple[Member, ...]
+    fairleads: NDArray
+    ballast_density: float = CONCRETE_DENSITY
+    family: str = ""
+    dimensions: Mapping[str, float] = field(default_factory=dict)
+
+    @cached_property
+    def wetted(self) -> tuple[Member, ...]:
+        """The members below still water, cut off there."""
+        return tuple(m.wetted() for m in self.members if m.start[2] < 0)
+
+    @property
+    def columns(self) -> list[Member]:
+        """The upright members that cross still water."""
+        return [m for m in self.members if m.pierces and m.upright and not m.hole]
+
+    @property
+    def waterline_circles(self) -> list[tuple[float, float, float]]:
+        """Centre x, y and radius of each column; half the longer side of a rectangle [m]."""
+        wetted = [m.wetted() for m in self.columns]
+        return [(m.end[0], m.end[1], max(m.sides or m.diameters[1:]) / 2) for m in wetted]
+
+    @property
+    def deck_points(self) -> NDArray:
+        """Points (k, 3) for the air gap: tops of round columns, corners of rectangular ones [m]."""
+        points = []
+        for column in self.columns:
+            above = [m.end for m in self.members if np.array_equal(m.start, column.end)]
+            x, y = np.array(column.sides or (0.0, 0.0)) / 2
+            corners = dict.fromkeys([(x, y), (-x, y), (-x, -y), (x, -y)])
+            points += [[column.end, *above][-1] + [*corner, 0.0] for corner in corners]
+        return np.array(points)
+
+    @property
+    def draft(self) -> float:
+        """Depth of the keel [m]."""
+        return -float(min(m.start[2] for m in self.members))
+
+    @cached_property
+    def _displacement(self) -> NDArray:
+        solids = _Solids(self.wetted)
+        return np.tensordot(solids.sign, solids.moments(), axes=1)
+
+    @property
+    def volume(self) -> float:
+        """Displaced volume [m³]."""
+        return float(self._displacement[3, 3])
+
+    @property
+    def centre_of_buoyancy(self) -> NDArray:
+        """Centre (3,) of the displaced volume [m]."""
+        return self._displacement[:3, 3] / self.volume
+
+    @cached_property
+    def waterplane(self) -> NDArray:
+        """Moments (4, 4) of the waterplane area [m², m³, m⁴]."""
+        solids = _Solids([m for m in self.members if m.pierces])
+        rise = solids.axis[:, 2]
+        sections = solids.sections((-solids.start[:, 2] / rise)[:, None])[:, 0]
+        return np.tensordot(solids.sign * solids.length / rise, sections, axes=1)
+
+    def hydrostatic_stiffness(self, density: float, gravity: float) -> NDArray:
+        """Return the stiffness (6, 6) of the buoyancy about the origin, without the weight."""
+        unit = unit_stiffness(self.volume, self.centre_of_buoyancy, self.waterplane)
+        return density * gravity * unit
+
+    @cached_property
+    def steel(self) -> NDArray:
+        """Mass moments (m, 4, 4) of the wall and end plates of each member [kg, kg m, kg m²]."""
+        solids = _Solids(self.members)
+        wall, plate = solids.wall, solids.wall / solids.length
+        first, last = np.array([m.plated for m in self.members]).T[..., None, None]
+        return STEEL_DENSITY * (
+            solids.moments()
+            - solids.moments(inset=wall)
+            + first * solids.moments(0.0, plate, wall)
+            + last * solids.moments(1.0 - plate, 1.0, wall)
+        )
+
+    @property
+    def steel_mass(self) -> float:
+        """Mass without ballast [kg]."""
+        return float(self.steel[:, 3, 3].sum())
+
+    @property
+    def plating(self) -> tuple[Plating, ...]:
+        """The steel by part and thickness."""
+        masses: dict[tuple[str, float], float] = {}
+        for m, mass in zip(self.members, self.steel[:, 3, 3].tolist(), strict=True):
+            masses[m.part, m.wall] = masses.get((m.part, m.wall), 0.0) + mass
+        return tuple(
+            Plating(name=part, area=mass / (STEEL_DENSITY * wall), thickness=wall)
+            for (part, wall), mass in masses.items()
+            if wall
+        )
+
+    def ballast(self, mass: float) -> tuple[float, NDArray]:
+        """Fill the tanks from the keel up with a mass [kg].
+
+        Returns
+        -------
+        float
+            Elevation of the surface of the ballast [m].
+        (4, 4) array
+            Its mass moments.
+
+        Raises
+        ------
+        ValueError
+            If the tanks are too small.
+        """
+        tanks = _Solids([m for m in self.members if m.ballast])
+        half = np.where(tanks.upright, 0.0, tanks.size[:, 0, 1] / 2)
+        bottom, height = tanks.start[:, 2] - half, tanks.axis[:, 2] + 2 * half
+
+        def filled(level: float) -> NDArray:
+            # Columns fill along their axis. Pontoons fill across it, so their contents lie lower.
+            fraction = np.clip((level - bottom) / height, 0.0, 1.0)
+            along, across = (np.where(u, fraction, 1.0) for u in (tanks.upright, ~tanks.upright))
+            shift = np.tile(np.eye(4), (len(half), 1, 1))
+            shift[:, 2, 3] = (fraction - 1) * half
+            moments = shift @ tanks.moments(0.0, along, tanks.sign * tanks.wall)
+            return self.ballast_density * np.einsum(
+                "m,mij,mkj->ik", tanks.sign * across, moments, shift
+            )
+
+        top = (bottom + height).max()
+        if mass > (capacity := filled(top)[3, 3]):
+            raise ValueError(
+                f"{mass / 1000.0:.0f} t of ballast of {self.ballast_density:g} kg/m3 do not fit"
+                f" into the hull, only {capacity / 1000.0:.0f} t; use a denser ballast or a"
+                " smaller draft"
+            )
+        level = brentq(lambda z: filled(z)[3, 3] - mass, bottom.min(), top)
+        return level, filled(level)
+
+
+class _Solids(Solids):
+    """Solids with their walls, and a negative sign for holes."""
+
+    def __init__(self, members: Sequence[Member]):
+        super().__init__(members)
+        self.upright = np.array([m.upright for m in members])
+        self.sign = np.array([-1.0 if m.hole else 1.0 for m in members])
+        self.wall = np.array([m.wall for m in members])
+
+
+def morison_members(members: Sequence[Member]) -> Members:
+    """Return the drag of hull members, which all are part of the potential flow."""
+    cylinders = [replace(m, sides=None) for m in members]  # Cd refers to the diameter
+    segments = [StripMember.of(m, drag=np.full((2, 2), m.drag), potential=True) for m in cylinders]
+    pairs = zip(segments, members, strict=True)
+    joints = [Joint(ends=((s, 0),), drag=m.axial_drag) for s, m in pairs if m.axial_drag]
+    return Members(tuple(segments), tuple(joints))

@@ -1,0 +1,327 @@
+"""Quantities of designs by name, for objectives, constraints and tables.
+
+They need increasing effort: the floater at rest, its response in one load case, or its responses in
+all load cases of a lifetime. Surge, pitch, nacelle acceleration and tower moment are resultants
+(`model.loads.resultants`). Tensions are the maximum over all lines.
+"""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import Protocol
+
+import numpy as np
+
+from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.loads.statistics import Statistics
+from model.mooring.system import MooringState
+from model.sizing.cost import CostItem, total_cost
+from model.sizing.floater import MooredHull
+from model.sizing.station_keeping import LineSection
+
+REST, RESPONSE, LIFE = range(3)
+_TENSION = "T["  # the beginning of the names of the fairlead tensions
+_FROM_SI = {
+    **dict.fromkeys(("t", "kN", "kN/m"), 1e-3),
+    **dict.fromkeys(("MN m", "MEUR"), 1e-6),
+    **dict.fromkeys(("deg", "deg/m"), 180 / np.pi),
+}
+
+
+class AnalysedDesign(Protocol):
+    """What the quantities are read from, in SI units. `case` is the name of a load case."""
+
+    @property
+    def floater(self) -> MooredHull:
+        """The ballasted hull with its moorings."""
+
+    @property
+    def sections(self) -> tuple[LineSection, ...]:
+        """The section that each mooring line is."""
+
+    @property
+    def account(self) -> tuple[CostItem, ...]:
+        """Cost items of the foundation."""
+
+    def statistics(self, case: str) -> Statistics:
+        """Return the statistics of channels and resultants."""
+
+    def moorings(self, case: str) -> MooringState:
+        """Return the moorings at the operating point."""
+
+    def rope_clearance(self, case: str) -> float:
+        """Return the smallest height of a fibre rope above the seabed."""
+
+    def natural_frequency(self, case: str, dof: str) -> float:
+        """Return the frequency of the mode that is named after a DOF."""
+
+    def rao_peak(self, case: str, dof: str) -> float:
+        """Return the largest motion per metre of wave amplitude."""
+
+    def lifetime_dels(self) -> dict[str, float]:
+        """Return the DELs over the fatigue table, by channel."""
+
+    def damage(self) -> float:
+        """Return the fatigue damage of the tower base."""
+
+    def energy_cost(self) -> float:
+        """Return the levelised cost of energy."""
+
+
+Getter = Callable[[AnalysedDesign, str], float]
+
+
+@dataclass(frozen=True)
+class Quantity:
+    """A level of effort, a description, the unit of the reports, and the value in SI units."""
+
+    level: int
+    text: str
+    unit: str
+    value: Getter
+
+    @property
+    def factor(self) -> float:
+        """Factor from SI to `unit`."""
+        return _FROM_SI.get(self.unit, 1.0)
+
+
+def _statistic(kind: str, channel: str) -> Getter:
+    """Return the maximum of an attribute of `Statistics` over the channels that begin so."""
+
+    def value(design: AnalysedDesign, case: str) -> float:
+        found = design.statistics(case)
+        return getattr(found, kind)[[name.startswith(channel) for name in found.names]].max()
+
+    return value
+
+
+def _lifetime_del(channel: str) -> Getter:
+    return lambda d, _: max(v for name, v in d.lifetime_dels().items() if name.startswith(channel))
+
+
+def _period(dof: str) -> Getter:
+    return lambda design, case: 2 * np.pi / design.natural_frequency(case, dof)
+
+
+def _peak(dof: str) -> Getter:
+    return lambda design, case: design.rao_peak(case, dof)
+
+
+def _slack(design: AnalysedDesign, _: str) -> float:
+    mooring, kind = design.floater.mooring, np.array(design.floater.mooring.point_kind)
+    chord = mooring.position[kind == "fixed"] - mooring.position[kind == "vessel"]
+    return (_by_leg(design, mooring.length) / np.linalg.norm(chord, axis=-1)).max()
+
+
+def _by_leg(design: AnalysedDesign, values: np.ndarray) -> np.ndarray:
+    """Return the sums over the lines of each leg."""
+    return values.reshape(design.floater.anchored.sum(), -1).sum(axis=1)
+
+
+def _grounded(design: AnalysedDesign, case: str) -> float:
+    lying = _by_leg(design, design.moorings(case).grounded_length)
+    return (lying / _by_leg(design, design.floater.mooring.length)).min()
+
+
+def _uplift(design: AnalysedDesign, case: str) -> float:
+    lines = design.moorings(case)
+    ratio = lines.anchor_vertical / np.maximum(lines.anchor_horizontal, 1.0)
+    return ratio[design.floater.anchored].max()
+
+
+def _tension_use(design: AnalysedDesign, case: str) -> float:
+    found = design.statistics(case)
+    tension = found.maximum[[name.startswith(_TENSION) for name in found.names]]
+    return (tension / [section.breaking_load for section in design.sections]).max()
+
+
+def _air_gap(design: AnalysedDesign, case: str) -> float:
+    heights = design.floater.hull.deck_points[:, 2]
+    waves = design.statistics(case).select([f"RelElev{k + 1}" for k in range(len(heights))])
+    return (heights - waves.maximum).min()
+
+
+_rest, _response, _life = (partial(Quantity, level) for level in (REST, RESPONSE, LIFE))
+_mean, _std, _maximum = (partial(_statistic, kind) for kind in ("mean", "std", "maximum"))
+QUANTITIES = {
+    "platform_mass": _rest(
+        "mass of the platform with ballast", "t", lambda d, _: d.floater.body.mass
+    ),
+    "total_mass": _rest(
+        "mass of platform and lines", "t", lambda d, _: d.floater.body.mass + d.floater.mooring_mass
+    ),
+    "steel_mass": _rest(
+        "mass of the platform's steel", "t", lambda d, _: d.floater.hull.steel_mass
+    ),
+    "ballast_mass": _rest("mass of the ballast", "t", lambda d, _: d.floater.ballast_mass),
+    "metacentric_height": _rest(
+        "metacentric height of platform and turbine", "m", lambda d, _: d.floater.metacentric_height
+    ),
+    "centre_of_mass": _rest(
+        "height of the platform's centre of mass", "m", lambda d, _: d.floater.body.centre[2]
+    ),
+    "line_slack": _rest(
+        "line length over the straight distance from fairlead to anchor", "-", _slack
+    ),
+    "rest_grounded_share": _rest("fraction of a line on the seabed at rest", "-", _grounded),
+    "mooring_stiffness": _rest(
+        "surge stiffness of the moorings at rest",
+        "kN/m",
+        lambda d, _: d.floater.at_rest.stiffness[0, 0],
+    ),
+    "mean_surge": _response("mean surge", "m", _mean(OFFSET)),
+    "mean_heave": _response("mean heave", "m", _mean("PtfmHeave")),
+    "mean_pitch": _response("mean pitch", "deg", _mean(HEEL)),
+    "offset_ratio": _response(
+        "mean surge over water depth",
+        "-",
+        lambda d, c: _mean(OFFSET)(d, c) / d.floater.mooring.depth,
+    ),
+    "grounded_share": _response("fraction of the tightest line on the seabed", "-", _grounded),
+    "anchor_uplift": _response("vertical over horizontal load of the worst anchor", "-", _uplift),
+    "mean_tension": _response("mean tension of the most loaded fairlead", "kN", _mean(_TENSION)),
+    "anchor_tension": _response(
+        "tension of the most loaded anchor at the mean offset",
+        "kN",
+        lambda d, c: d.moorings(c).anchor_tension[d.floater.anchored].max(),
+    ),
+    "surge_period": _response("natural period of surge", "s", _period("surge")),
+    "heave_period": _response("natural period of heave", "s", _period("heave")),
+    "pitch_period": _response("natural period of pitch", "s", _period("pitch")),
+    "cost": _response(
+        "cost of hull, ballast, lines and anchors", "MEUR", lambda d, _: total_cost(d.account)
+    ),
+    "surge_peak": _response("surge RAO at its eigenfrequency", "m/m", _peak("surge")),
+    "heave_peak": _response("heave RAO at its eigenfrequency", "m/m", _peak("heave")),
+    "pitch_peak": _response("pitch RAO at its eigenfrequency", "deg/m", _peak("pitch")),
+    "surge_std": _response("standard deviation of surge", "m", _std(OFFSET)),
+    "heave_std": _response("standard deviation of heave", "m", _std("PtfmHeave")),
+    "pitch_std": _response("standard deviation of pitch", "deg", _std(HEEL)),
+    "tower_moment": _response(
+        "mean plus standard deviation of the tower-base moment",
+        "MN m",
+        lambda d, c: _mean(BASE_MOMENT)(d, c) + _std(BASE_MOMENT)(d, c),
+    ),
+    "tower_moment_mean": _response("mean tower-base moment", "MN m", _mean(BASE_MOMENT)),
+    "tower_moment_std": _response(
+        "standard deviation of the tower-base moment", "MN m", _std(BASE_MOMENT)
+    ),
+    "extreme_tower_moment": _response(
+        "expected maximum tower-base moment", "MN m", _maximum(BASE_MOMENT)
+    ),
+    "nacelle_acceleration_std": _response(
+        "standard deviation of the nacelle acceleration", "m/s2", _std(NACELLE_ACCELERATION)
+    ),
+    "tension_std": _response("standard deviation of the fairlead tension", "kN", _std(_TENSION)),
+    "extreme_tension": _response("expected maximum fairlead tension", "kN", _maximum(_TENSION)),
+    "extreme_surge": _response("expected maximum surge", "m", _maximum(OFFSET)),
+    "extreme_pitch": _response("expected maximum pitch", "deg", _maximum(HEEL)),
+    "tension_use": _response(
+        "expected maximum fairlead tension over the breaking load", "-", _tension_use
+    ),
+    "rope_clearance": _response(
+        "smallest height of a fibre rope above the seabed", "m", lambda d, c: d.rope_clearance(c)
+    ),
+    "air_gap": _response(
+        "column freeboard less the expected maximum relative wave elevation", "m", _air_gap
+    ),
+    "damage": _life("fatigue damage of the tower base over the life", "-", lambda d, _: d.damage()),
+    "equivalent_moment": _life(
+        "lifetime DEL of the tower-base moment at 1 Hz", "MN m", _lifetime_del(BASE_MOMENT)
+    ),
+    "equivalent_tension": _life(
+        "lifetime DEL of the fairlead tension at 1 Hz", "kN", _lifetime_del(_TENSION)
+    ),
+    "energy_cost": _life("levelised cost of energy", "EUR/MWh", lambda d, _: d.energy_cost()),
+}
+"""Quantities that a study may name; those of a load case as `name:case`."""
+
+
+def split_name(text: str) -> tuple[str, str]:
+    """Return the quantity and the load case of "quantity:case", "" without a load case."""
+    name, _, case = text.partition(":")
+    return name.strip(), case.strip()
+
+
+def check_name(text: str, cases: Sequence[str]) -> str | None:
+    """Return what is wrong with "quantity" or "quantity:case", None if nothing is."""
+    name, case = split_name(text)
+    if name not in QUANTITIES:
+        near = difflib.get_close_matches(name, QUANTITIES, n=1)
+        hint = f"did you mean {near[0]}?" if near else f"there are {', '.join(QUANTITIES)}"
+        return f"unknown quantity {name!r}; {hint}"
+    if QUANTITIES[name].level == RESPONSE and name != "cost":
+        if case not in cases:
+            example = f"{name}:{cases[0] if cases else 'CASE'}"
+            return (
+                f"{name} needs a load case after a colon, as {example}; there are"
+                f" {', '.join(cases)}"
+            )
+    elif case:
+        return f"{name} takes no load case, found {text!r}"
+    return None
+
+
+def level_of(text: str) -> int:
+    """Return the level of effort of a quantity."""
+    return QUANTITIES[split_name(text)[0]].level
+
+
+def quantity_value(design: AnalysedDesign, text: str) -> float:
+    """Return "quantity" or "quantity:case" of a design in the unit of the reports."""
+    name, case = split_name(text)
+    return QUANTITIES[name].factor * float(QUANTITIES[name].value(design, case))
+
+
+@dataclass(frozen=True, kw_only=True)
+class Constraint:
+    """A bound on a quantity.
+
+    Attributes
+    ----------
+    relation : str
+        "<=" or ">=".
+    limit : float
+        In the unit that reports use.
+    """
+
+    quantity: str
+    relation: str
+    limit: float
+
+    def excess(self, value: np.ndarray | float) -> np.ndarray:
+        """Return by how much values (N,) break the bound over its size, 0 where they keep it."""
+        sign = 1.0 if self.relation == "<=" else -1.0
+        over = sign * (np.asarray(value) - self.limit)
+        return np.maximum(over, 0.0) / max(abs(self.limit), 1e-3)
+
+    def reason(self, value: float) -> str:
+        """Return why a value breaks the bound."""
+        unit = QUANTITIES[split_name(self.quantity)[0]].unit
+        return f"{self.quantity} {value:.4g} is not {self.relation} {self.limit:.4g} {unit}"
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Evaluation:
+    """Quantities and feasibility of N designs.
+
+    Attributes
+    ----------
+    names : tuple of str
+        The k quantities.
+    values : (N, k) array
+        NaN where a design was found infeasible before.
+    violation : (N,) array
+        0 for feasible designs; the larger the earlier and the further a design fails.
+    reason : tuple of str
+        Why designs are infeasible; empty for feasible ones.
+    """
+
+    names: tuple[str, ...]
+    values: np.ndarray
+    violation: np.ndarray
+    reason: tuple[str, ...]

@@ -1,0 +1,349 @@
+"""Proposals for the station keeping of a floating turbine: catenary chains, or tendons.
+
+They hold the turbine's maximum thrust with the current, and are where a design starts: the loads
+in waves and turbulence follow from an analysis.
+
+References
+----------
+MBL, mass and stiffness over the diameter: R4 studless chain, DNV-OS-E302 and DNV-OS-E301; spiral
+strand, MoorPy 1.2 (MoorProps). Safety factor of intact lines under dynamic loads: API RP 2SK.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+from scipy.optimize import brentq
+
+from model.mooring.system import MooringSystem, mooring_state
+from model.sizing.components import COMPONENTS
+from model.sizing.lines import LineType, mooring_lines, spread_mooring, state_under_thrust
+
+SAFETY = 1.67
+DYNAMICS = 2.0  # maximum load in waves and turbulence over the steady one
+_UPWIND_FACTOR = 1.15  # of the load in the first line: the others pull with the load
+YAW_MARGIN = 1.2  # added yaw stiffness over the minimum with which a turbine is stable in wind
+LONGEST = 5.0  # line length over the height of the fairleads above the seabed
+SIZES = np.arange(0.04, 0.301, 0.005)  # m
+
+
+@dataclass(frozen=True, kw_only=True)
+class LineSection:
+    """Part of a leg: "chain", "wire" or "polyester", with nominal diameter, length and MBL (SI)."""
+
+    kind: str
+    diameter: float
+    length: float
+    breaking_load: float
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class StationKeeping:
+    """Equal legs, each of one or more lines.
+
+    Attributes
+    ----------
+    kind : str
+        "chain", "wire", "tendon", "taut" or "semi_taut".
+    sections : tuple of LineSection
+        Of one leg, from the anchor to the fairlead.
+    steady_tension : float
+        Maximum tension under the steady load [N].
+    offset : float
+        Mean surge under it [m].
+    """
+
+    mooring: MooringSystem
+    kind: str
+    sections: tuple[LineSection, ...]
+    steady_tension: float
+    offset: float
+
+    @property
+    def breaking_load(self) -> float:
+        """Of the weakest section [N]."""
+        return min(section.breaking_load for section in self.sections)
+
+    def ends(self, kind: str) -> np.ndarray:
+        """Return the positions (l, 3) of the anchors ("fixed") or fairleads ("vessel") [m]."""
+        return self.mooring.position[np.array(self.mooring.point_kind) == kind]
+
+
+def chain(diameter: float) -> tuple[LineType, float]:
+    """Return R4 studless chain of a nominal diameter [m], and its breaking load [N]."""
+    line = LineType(
+        mass_per_length=COMPONENTS["studless_chain"].mass * diameter**2,
+        diameter=1.8 * diameter,
+        axial_stiffness=85.6e9 * diameter**2 - 39.3e6 * diameter**3,
+    )
+    return line, COMPONENTS["studless_chain"].breaking_load(diameter)
+
+
+def strand(diameter: float) -> tuple[LineType, float]:
+    """Return spiral strand of a nominal diameter [m], and its breaking load [N]."""
+    line = LineType(
+        mass_per_length=COMPONENTS["spiral_strand_wire"].mass * diameter**2,
+        diameter=1.18 * diameter,
+        axial_stiffness=97.1e9 * diameter**2,
+    )
+    return line, COMPONENTS["spiral_strand_wire"].breaking_load(diameter)
+
+
+LINES = {"chain": chain, "wire": strand}
+
+
+def line_section(line: LineType, kind: str, length: float) -> LineSection:
+    """Return the section of one of LINES that has the mass per length of a line."""
+    diameter = float(np.sqrt(line.mass_per_length / LINES[kind](1.0)[0].mass_per_length))
+    strength = LINES[kind](diameter)[1]
+    return LineSection(kind=kind, diameter=diameter, length=length, breaking_load=strength)
+
+
+def catenary_mooring(
+    fairleads: ArrayLike,
+    load: float,
+    *,
+    depth: float,
+    offset: float,
+    density: float = 1025.0,
+    gravity: float = 9.80665,
+) -> StationKeeping:
+    """Return chains that hold a steady load without lifting their anchors, even in its dynamics.
+
+    Parameters
+    ----------
+    fairleads : (l, 3) array
+        One a line; the lines go outwards from the tower axis [m].
+    load : float
+        Steady horizontal load away from the first line [N].
+    depth : float
+        Of the water [m].
+    offset : float
+        Mean surge that the load may cause [m].
+    density : float
+        Of the water [kg/m³].
+    gravity : float
+        [m/s²]
+
+    Raises
+    ------
+    ValueError
+        When no chain holds the load in this depth.
+    """
+    fairleads = np.asarray(fairleads, dtype=float)
+    height, water = depth + float(fairleads[0, 2]), {"density": density, "gravity": gravity}
+    maximum = _UPWIND_FACTOR * DYNAMICS * load
+    for size in SIZES:
+        line, strength = chain(float(size))
+        weight = gravity * (line.mass_per_length - density * np.pi / 4 * line.diameter**2)
+        length = 1.1 * float(np.sqrt(height**2 + 2 * height * maximum / weight))
+        if length > LONGEST * height or SAFETY * (maximum + weight * height) > strength:
+            continue
+        found = _spread(fairleads, length, load, offset, line=line, depth=depth, **water)
+        if found is not None and _holds(found, DYNAMICS * load, strength):
+            return _summary("chain", found, load, float(size), strength)
+    raise ValueError(
+        f"no chain up to {SIZES[-1] * 1e3:.0f} mm holds {load / 1e3:.0f} kN in {depth:g} m of"
+        f" water within {offset:.1f} m; allow a larger offset or more lines"
+    )
+
+
+def given_mooring(
+    fairleads: ArrayLike,
+    load: float,
+    *,
+    anchor_radius: float,
+    length: float,
+    kind: str = "chain",
+    diameter: float | None = None,
+    depth: float,
+    density: float = 1025.0,
+    gravity: float = 9.80665,
+) -> StationKeeping:
+    """Return lines of a given length to given anchors.
+
+    Parameters
+    ----------
+    fairleads : (l, 3) array
+        One a line; the lines go outwards from the tower axis [m].
+    load : float
+        Steady horizontal load away from the first line [N].
+    anchor_radius, length : float
+        Distance of the anchors from the tower axis, and unstretched length of a line [m].
+    kind : str
+        A key of LINES.
+    diameter : float, optional
+        Nominal [m]; by default the smallest that holds twice the load with its safety.
+    depth, density, gravity
+        As in `catenary_mooring`.
+
+    Raises
+    ------
+    ValueError
+        When the lines do not reach, or do not hold the load.
+    """
+    fairleads = np.asarray(fairleads, dtype=float)
+    water = {"depth": depth, "density": density, "gravity": gravity}
+    for size in SIZES if diameter is None else [diameter]:
+        line, strength = LINES[kind](float(size))
+        mooring = spread_mooring(fairleads, anchor_radius, length, line=line, **water)
+        try:
+            hard = state_under_thrust(mooring, DYNAMICS * load).fairlead_tension.max()
+        except ValueError:
+            continue
+        if SAFETY * hard <= strength:
+            return _summary(kind, mooring, load, float(size), strength)
+    size = "of any size" if diameter is None else f"of {1e3 * diameter:g} mm"
+    raise ValueError(
+        f"lines {size} do not hold {load / 1000.0:.0f} kN with its dynamics; use longer or thicker"
+        " ones"
+    )
+
+
+def _holds(mooring: MooringSystem, load: float, strength: float) -> bool:
+    """Return whether lines hold a load [N] with their safety, without lifting an anchor."""
+    state = state_under_thrust(mooring, load)
+    lifts = state.anchor_vertical.max() > 1e-6 * load
+    return bool(SAFETY * state.fairlead_tension.max() <= strength and not lifts)
+
+
+def _spread(
+    fairleads: NDArray, length: float, load: float, offset: float, *, depth: float, **line
+) -> MooringSystem | None:
+    """Return lines whose anchors lie where the load causes the offset; None when none do."""
+    radius = np.hypot(*fairleads[0, :2])
+    height = depth + fairleads[0, 2]
+
+    def system(span: float) -> MooringSystem:
+        return spread_mooring(fairleads, radius + span, length, depth=depth, **line)
+
+    def excess(span: float) -> float:
+        try:
+            return float(state_under_thrust(system(span), load).offset[0]) - offset
+        except ValueError:
+            return float(length)
+
+    slack, taut = length - height, 0.9999 * float(np.sqrt(length**2 - height**2))
+    if excess(taut) > 0:
+        return None
+    if excess(slack) < 0:
+        return system(slack)
+    return system(brentq(excess, slack, taut, xtol=1e-3))
+
+
+def tendon_mooring(
+    porches: ArrayLike,
+    load: float,
+    arm: float,
+    pretension: float,
+    *,
+    depth: float,
+    density: float = 1025.0,
+    gravity: float = 9.80665,
+) -> StationKeeping:
+    """Return vertical tendons that stay taut and hold a steady load with its dynamics.
+
+    Parameters
+    ----------
+    porches : (l, 3) array
+        Upper ends of the tendons [m].
+    load : float
+        Steady horizontal load [N].
+    arm : float
+        Height of the load above the porches [m].
+    pretension : float
+        Of all tendons together [N].
+    depth, density, gravity
+        As in `catenary_mooring`.
+
+    Raises
+    ------
+    ValueError
+        When a tendon would go slack, or none is strong enough.
+    """
+    porches = np.asarray(porches, dtype=float)
+    count, water = len(porches), {"density": density, "gravity": gravity}
+    change = load * arm * float(np.abs(porches[:, 0]).max() / np.sum(porches[:, 0] ** 2))
+    if DYNAMICS * change > pretension / count:
+        raise ValueError(
+            f"a tendon has {pretension / count / 1e6:.2f} MN and loses"
+            f" {DYNAMICS * change / 1e6:.2f} MN under the maximum thrust; take a larger pretension"
+            " or fairlead_radius"
+        )
+    maximum = pretension / count + DYNAMICS * change
+    anchors = porches * [1.0, 1.0, 0.0] - [0.0, 0.0, depth]
+    height = depth + float(porches[0, 2])
+    for size in SIZES:
+        line, strength = strand(float(size))
+        if SAFETY * maximum <= strength:
+            length = height / (1 + pretension / count / line.axial_stiffness)
+            found = mooring_lines(anchors, porches, length, line=line, depth=depth, **water)
+            return _summary("tendon", found, load, float(size), strength)
+    raise ValueError(
+        f"no tendon up to {SIZES[-1] * 1000.0:.0f} mm holds {maximum / 1000000.0:.1f} MN; use more"
+        " tendons"
+    )
+
+
+def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayLike) -> float:
+    """Return the yaw stiffness to add so that a floating turbine is stable in wind.
+
+    Thrust turns with the nacelle, so that yaw pushes the turbine over sideways, and it turns the
+    floater when it rolls. By its aerodynamic damping yaw follows roll with a lag, which feeds roll
+    unless yaw is stiff. Drag and wave radiation are left out.
+
+    Parameters
+    ----------
+    mass, damping, stiffness : (w, 6, 6) array
+        Of the floating turbine at w wind speeds, with added mass and moorings.
+
+    Returns
+    -------
+    float
+        `YAW_MARGIN` times the minimum, 0 where none is needed [N m/rad].
+
+    Raises
+    ------
+    ValueError
+        When sway, roll and yaw stay unstable however stiff yaw is.
+    """
+    sideways = np.ix_([1, 3, 5], [1, 3, 5])
+    m, c, k = (
+        np.array([a[sideways] for a in np.asarray(matrix)]) for matrix in (mass, damping, stiffness)
+    )
+    added = np.append(0.0, np.geomspace(1e-3, 1e3, 241) * np.abs(k[:, 2, 2]).max())
+    system = np.zeros((len(added), len(m), 6, 6))
+    system[..., :3, 3:] = np.eye(3)
+    k = np.repeat(k[None], len(added), axis=0)
+    k[..., 2, 2] += added[:, None]
+    system[..., 3:, :3], system[..., 3:, 3:] = -np.linalg.solve(m, k), -np.linalg.solve(m, c)
+    stable = np.linalg.eigvals(system).real.max(axis=(1, 2)) <= 0
+    if stable[0]:
+        return 0.0
+    span = 1 + int(np.ceil(np.log(YAW_MARGIN) / np.log(added[2] / added[1])))
+    lasting = np.lib.stride_tricks.sliding_window_view(stable[1:], span).all(axis=1)
+    if not lasting.any():
+        raise ValueError("sway, roll and yaw are unstable in wind for any yaw stiffness")
+    return YAW_MARGIN * float(added[1 + np.argmax(lasting)])
+
+
+def _summary(
+    kind: str, mooring: MooringSystem, load: float, size: float, strength: float
+) -> StationKeeping:
+    """Return lines with their state under the steady load."""
+    if kind in LINES:
+        state = state_under_thrust(mooring, load)
+    else:
+        state = mooring_state(mooring, np.zeros(6))
+    material, length = "wire" if kind == "tendon" else kind, float(mooring.length[0])
+    return StationKeeping(
+        mooring=mooring,
+        kind=kind,
+        sections=(
+            LineSection(kind=material, diameter=size, length=length, breaking_load=strength),
+        ),
+        steady_tension=float(state.fairlead_tension.max()),
+        offset=float(state.offset[0]),
+    )

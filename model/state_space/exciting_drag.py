@@ -1,0 +1,64 @@
+"""The exciting drag force at wind speeds other than that of the fitted load case.
+
+Turbulence moves the hull, and so raises its linearised drag. The waves then pull harder too, which
+matters in heave, where the potential-flow force almost cancels. All operating points share one wave
+filter and one table of wave loads. These give the exciting drag as six further loads, and each
+point adds a multiple of them to the platform forces.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.conventions import PLATFORM_DOFS
+from model.frequencies import integration_weights
+from model.interpolation import interpolate
+from model.state_space.equations import force_signals
+from model.state_space.excitation import ExcitationFit, WaveForce
+from model.state_space.ports import Port
+
+EXCITING_DRAG = tuple(f"exciting_drag_{dof}" for dof in PLATFORM_DOFS)
+
+
+def with_exciting_drag(waves: WaveForce) -> WaveForce:
+    """Return wave loads that repeat their drag on the platform as the loads `EXCITING_DRAG`."""
+    drag = np.concatenate([waves.drag, waves.drag[..., :6] * waves.free], axis=-1)
+    return replace(waves, drag=drag, others=(*waves.others, *EXCITING_DRAG))
+
+
+def drag_growth(waves: WaveForce, reference: WaveForce, spectrum: NDArray) -> NDArray:
+    """Return the relative growth (6,) of the exciting drag from a reference, by least squares.
+
+    The wave spectrum (m, n) has the headings and frequencies of `waves`; the reference begins with
+    the same headings.
+    """
+    base = interpolate(waves.omega, reference.omega, reference.drag[: len(spectrum), :, :6], 1)
+    energy = (spectrum * integration_weights(waves.omega))[..., None]
+    change = waves.drag[: len(spectrum), :, :6] - base
+    product = (energy * base.conj() * change).real.sum(axis=(0, 1))
+    square = (energy * np.abs(base) ** 2).sum(axis=(0, 1))
+    # A force that vanishes by symmetry holds only rounding errors.
+    return np.divide(product, square, out=np.zeros(6), where=square > 1e-10 * square.max())
+
+
+def grown_filter(fit: ExcitationFit, growth: NDArray) -> ExcitationFit:
+    """Return a wave filter whose platform forces include the growth (6,) of the exciting drag."""
+    separate = np.isin([*PLATFORM_DOFS, *fit.others], EXCITING_DRAG)
+    if not separate.any():
+        return fit
+    c = fit.c[~separate]
+    c[:6] += growth[:, None] * fit.c[separate]
+    others = tuple(name for name in fit.others if name not in EXCITING_DRAG)
+    return replace(fit, c=c, error=fit.error[~separate], others=others)
+
+
+def growth_ports(growth: NDArray) -> list[Port]:
+    """Return the inputs through which a table of wave loads adds the growth (6,)."""
+    forces = force_signals(PLATFORM_DOFS).items()
+    return [
+        Port(name=name, unit=unit, acts={force: factor})
+        for name, (force, unit), factor in zip(EXCITING_DRAG, forces, growth, strict=True)
+    ]

@@ -1,0 +1,372 @@
+"""The inputs and outputs of a floating turbine for co-simulation, about an operating point."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.blocks import Block
+from model.conventions import PLATFORM_DOFS, attitude, dof_unit, point_motion
+from model.dynamics.dofs import of_platform, reindex
+from model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
+from model.mooring.system import MooringState, MooringSystem, mooring_state
+from model.state_space.equations import (
+    WINDS,
+    LinearEquations,
+    force_signals,
+    motion_signals,
+    sensor_rows,
+)
+from model.state_space.reduction import SPEED_RATE, Reduction
+from model.state_space.state_space import StateSpace
+from model.system.assemble import MeanPosition, System
+from model.turbine.control.simulation import ControlledRotor
+from model.turbine.control.tangent import SIGNALS
+from model.turbine.structure.channels import TurbineChannels
+from model.turbine.structure.frame import Frame
+from model.turbine.structure.matrices import nacelle_motion, tower_bending, tower_motion
+from model.turbine.structure.turbine import TurbineStructure
+
+AXES = ("x", "y", "z", "xx", "yy", "zz")
+WAVE_FORCES = tuple(f"wave_force_{axis}" for axis in AXES)
+"""Inputs: generalised forces on the platform about the origin."""
+DEVIATIONS = tuple(f"deviation_{k}" for k in range(1, 7))
+DRAG_VELOCITIES = tuple(f"drag_velocity_{k}" for k in range(1, 7))
+"""Outputs: the motions on which these forces work, from the mean position, and their rates."""
+SENSED_ROWS = ("sensed_wind", "sensed_velocity", "sensed_pitch_rate", "sensed_slip")
+"""Outputs: what the motion adds to the `SENSED`."""
+SENSED_BLEND = "sensed_wind_blend"
+"""Input: the first of them, from which a nonlinear rotor has computed its thrust."""
+
+_LINEAR_ANGLE = np.radians(15.0)  # the cosine then differs from 1 by 3 %
+_LINEAR_FORCE = 0.25  # largest difference of a mooring force from the linear one, over its change
+_ON_TOWER = 5.0  # m from the tower's axis, above its base: a point there moves with the tower
+_SMALL = np.array([0.01] * 3 + [1e-4] * 3)  # m, rad: steps of the gradients of fairlead forces
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class ConnectionPoint:
+    """A point where something is attached.
+
+    Attributes
+    ----------
+    position : (3,) array
+        In the axes of the platform at rest, from the origin [m].
+    force : (3,) array
+        That acts there in the mean position [N].
+    """
+
+    name: str
+    position: NDArray
+    force: NDArray
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Port:
+    """An input with its value at the operating point, and the inputs of `Reduction` per unit."""
+
+    name: str
+    unit: str
+    acts: Mapping[str, float]
+    start: float = 0.0
+
+
+def load_port(load: str) -> str:
+    """Return the name of the input for one of the `LinearEquations.loads`."""
+    return dict(zip(force_signals(PLATFORM_DOFS), WAVE_FORCES, strict=True)).get(load, load)
+
+
+def floater_space(
+    reduction: Reduction, ports: Sequence[Port], kinematic: LinearOutputs, offset: NDArray
+) -> StateSpace:
+    """Return the floating turbine without its rotor feedback, from ports to channels.
+
+    Parameters
+    ----------
+    kinematic : LinearOutputs
+        Outputs after the channels, which depend on the motions and the wind without memory.
+    offset : (q,) array
+        The mean position less that of the operating point from which the shared states count.
+    """
+    equations, moving = reduction.equations, reduction.equations.moving
+    motions, channels = motion_signals(moving, 0, 1, 2), equations.outputs
+    plant = reduction.connected(WINDS, equations.steady_wind_loads, None, motions, loaded=True)
+    rows = [kinematic.position, kinematic.velocity, kinematic.acceleration]
+    by_motion = np.hstack(list(reindex(np.stack(rows), equations.dofs, moving)))
+    c, d = (_with_rows(matrix, by_motion) for matrix in (plant.c, plant.d))
+    d[len(channels.names) :] += reindex(kinematic.wind, tuple(WINDS), tuple(plant.inputs))
+    acts = np.array([[port.acts.get(name, 0.0) for port in ports] for name in plant.inputs])
+    shared = np.isin(list(plant.states), reduction.common_states)
+    settable = reduction.blocks()[0].states
+    return StateSpace(
+        a=plant.a,
+        b=plant.b @ acts,
+        c=c,
+        d=d @ acts,
+        start=np.array([port.start for port in ports]),
+        mean=np.append(channels.mean, kinematic.mean),
+        inputs=tuple(port.name for port in ports),
+        input_units=tuple(port.unit for port in ports),
+        outputs=(*channels.names, *kinematic.names),
+        output_units=(*channels.units, *kinematic.units),
+        initial=np.eye(len(shared))[:, shared],
+        shared=np.eye(len(shared))[shared],
+        shared_mean=np.pad(
+            reindex(offset, equations.dofs, moving), (0, shared.sum() - len(moving))
+        ),
+        initial_names=tuple(settable),
+        initial_units=tuple(settable.values()),
+        time_shift=reduction.time_advance,
+    )
+
+
+def _with_rows(matrix: NDArray, by_motion: NDArray) -> NDArray:
+    """Replace the last rows of a matrix, those of the motions, by combinations of them."""
+    channels, motions = np.split(matrix, [len(matrix) - by_motion.shape[1]])
+    return np.vstack([channels, by_motion @ motions])
+
+
+def with_thrust_slope(space: StateSpace, tangent: Block) -> StateSpace:
+    """Return a floater whose states include the aerodynamic damping of a rotor's tangent plant.
+
+    The thrust is an input, so the floater alone would lack this damping. The further input
+    `SENSED_BLEND` subtracts the same force again, which leaves the nonlinear thrust unchanged.
+    """
+    entry = list(tangent.outputs).index("rotor_thrust"), list(tangent.inputs).index("relative_wind")
+    slope, thrust = tangent.d[entry], space.inputs.index("rotor_thrust")
+    return replace(
+        space.fed_back(["rotor_thrust"], SENSED_ROWS[:1], [[slope]]),
+        b=np.column_stack([space.b, -slope * space.b[:, thrust]]),
+        d=np.column_stack([space.d, -slope * space.d[:, thrust]]),
+        start=np.append(space.start, 0.0),
+        inputs=(*space.inputs, SENSED_BLEND),
+        input_units=(*space.input_units, "m/s"),
+    )
+
+
+def linear_range(mooring: MooringSystem | None, mean: MeanPosition, dofs: Sequence[str]) -> NDArray:
+    """Return the deviations (q) from a mean position within which the model is nearly linear.
+
+    Rotations of 15 deg; horizontal offsets at which the moorings' force differs by a quarter of its
+    change from the linear one; other translations are not limited.
+    """
+    out = np.full(len(dofs), np.inf)
+    for k, dof in enumerate(dofs):
+        if dof in PLATFORM_DOFS[3:]:
+            out[k] = _LINEAR_ANGLE
+        elif dof in PLATFORM_DOFS[:2] and mooring is not None and mean.mooring is not None:
+            axis, steps = PLATFORM_DOFS.index(dof), np.arange(1.0, 61.0)
+            way = np.concatenate([steps, -steps])
+            offsets = mean.mooring.offset + way[:, None] * np.eye(6)[axis]
+            change = mooring_state(mooring, offsets).force[:, axis] - mean.mooring.force[axis]
+            linear = -mean.mooring.stiffness[axis, axis] * way
+            far = np.abs(way[np.abs(change - linear) > _LINEAR_FORCE * np.abs(linear)])
+            out[k] = far.min(initial=steps[-1])
+    return out
+
+
+def wind_ports(speed: float) -> list[Port]:
+    """Return the ports of the `WINDS` about a mean wind speed [m/s]."""
+    return [
+        Port(name=name, unit=unit, acts={name: 1.0}, start=speed * (name == "wind"))
+        for name, unit in WINDS.items()
+    ]
+
+
+def rotor_ports(system: System, mean: MeanPosition, rotor: ControlledRotor) -> list[Port]:
+    """Return the signals of a controlled rotor, and its aerodynamic torque.
+
+    The difference of the two torques accelerates the rotor, which causes inertial loads.
+    """
+    means, ratio = dict(zip(system.dofs, mean.offset, strict=True)), rotor.torque_ratio
+    braking = {"generator_torque": {SPEED_RATE: -ratio / rotor.inertia}}
+    signals = (
+        Port(name=n, unit=unit, acts={f"force_{n}": 1.0, **braking.get(n, {})}, start=means[n])
+        for n, unit in SIGNALS.items()
+    )
+    start = ratio * means["generator_torque"]
+    driving = Port(name="RtAeroMxh", unit="N m", acts={SPEED_RATE: 1 / rotor.inertia}, start=start)
+    return [*signals, driving]
+
+
+def force_ports(
+    equations: LinearEquations,
+    structure: TurbineStructure,
+    sections: TurbineChannels,
+    groups: Collection[str],
+    points: Sequence[ConnectionPoint],
+) -> list[Port]:
+    """Return the ports of "platform_force" and "tower_force" among the groups, and of points."""
+    system, channels, out = equations.system, equations.outputs, []
+
+    def add(name: str, motion: NDArray, direct: NDArray, start: Sequence[float] | NDArray) -> None:
+        loads, units = np.hstack([motion, direct[: len(motion)]]), ("N",) * 3 + ("N m",) * 3
+        for axis, unit, load, value in zip(AXES, units, loads, start, strict=False):
+            acts = dict(zip(equations.loads, load, strict=True))
+            out.append(Port(name=f"{name}_{axis}", unit=unit, acts=acts, start=value))
+
+    if "platform_force" in groups:
+        motion = Frame(tuple(structure.reference_point)).motion(PLATFORM_DOFS, system.dofs)
+        add("platform_force", motion, np.zeros((6, len(channels.names))), [0.0] * 6)
+    if "tower_force" in groups:
+        loads = _section_loads(system, structure, sections, channels, _tower_top(structure))
+        add("tower_force", _top_motion(system, structure), loads, [0.0] * 6)
+    for point in points:
+        loads = _section_loads(system, structure, sections, channels, point.position)
+        loads *= _on_tower(structure, point.position)
+        motion = _translation(system, structure, point.position)
+        add(f"point_{point.name}", motion, loads, point.force)
+    return out
+
+
+def _section_loads(
+    system: System,
+    structure: TurbineStructure,
+    sections: TurbineChannels,
+    channels: LinearOutputs,
+    position: NDArray,
+) -> NDArray:
+    """Return the direct part (6, c) of a load in platform axes on a point (3,) of the tower."""
+    turbine = system.turbine
+    bending = tower_bending(structure.tower, turbine.frame, turbine.dofs, position[2:])[0, :3]
+    heel = attitude(reindex(turbine.point, turbine.dofs, PLATFORM_DOFS[3:]))
+    on_platform = Frame(tuple(position + bending @ turbine.point)).motion(PLATFORM_DOFS)
+    loads = on_platform @ np.kron(np.eye(2), heel.T) @ sections.transfer.T
+    return reindex(loads * (sections.heights < position[2]), sections.names, channels.names)
+
+
+def _on_tower(structure: TurbineStructure, position: NDArray) -> bool:
+    x, y, z = structure.frame().local(position)
+    return bool(z > structure.tower.base_height and np.hypot(x, y) < _ON_TOWER)
+
+
+def _translation(system: System, structure: TurbineStructure, position: NDArray) -> NDArray:
+    """Return the translation (3, q) of a point on the platform or on the tower."""
+    if _on_tower(structure, position):
+        return tower_motion(structure.tower, system.turbine.frame, system.dofs, position)[:3]
+    return of_platform(system.dofs, point_motion(position))
+
+
+def _tower_top(structure: TurbineStructure) -> NDArray:
+    return np.append(structure.reference_point[:2], structure.tower.top_height)
+
+
+def _top_motion(system: System, structure: TurbineStructure) -> NDArray:
+    """Return the motion (6, q) of the tower top in the axes of the platform."""
+    return tower_motion(structure.tower, system.turbine.frame, system.dofs, _tower_top(structure))
+
+
+def kinematic_outputs(
+    system: System,
+    mean: MeanPosition,
+    structure: TurbineStructure,
+    points: Sequence[ConnectionPoint],
+    known: LinearOutputs,
+) -> LinearOutputs:
+    """Return the outputs that co-simulation needs beside the known channels."""
+    platform, motions = PLATFORM_DOFS, tuple(MOTION_CHANNELS[d][0] for d in PLATFORM_DOFS)
+    motion = reindex(known.position, known.names, motions, 0)  # zero for locked motions
+    angles = [d in PLATFORM_DOFS[3:] for d in platform]
+
+    def channels(names, unit, rows, **more) -> LinearOutputs:
+        units = [unit] * len(names) if isinstance(unit, str) else unit
+        return make_outputs(names, units, system.dofs, **rows, **more)
+
+    out = [
+        channels(
+            [f"{d}_velocity" for d in platform],
+            ["rad/s" if a else "m/s" for a in angles],
+            {"velocity": motion},
+        ),
+        channels(
+            [f"{d}_acceleration" for d in platform],
+            ["rad/s^2" if a else "m/s^2" for a in angles],
+            {"acceleration": motion},
+        ),
+    ]
+    top = _top_motion(system, structure)[:3]
+    out.append(channels([f"tower_top_velocity_{a}" for a in "xyz"], "m/s", {"velocity": top}))
+    if system.turbine.wind_speed > 0:
+        hub = nacelle_motion(structure, system.turbine.frame, system.dofs, structure.rotor.apex)[:1]
+        speed = [system.turbine.wind_speed]
+        row = {"velocity": -hub, "wind": [[1.0, 0.0, 0.0, 0.0]]}
+        out.append(channels(["relative_wind"], "m/s", row, mean=speed))
+    if mean.mooring is not None and system.mooring is not None:
+        out.append(_fairlead_forces(system, mean.mooring, system.mooring))
+    for point in points:
+        rows = _translation(system, structure, point.position)
+        position = point.position + rows @ mean.offset
+        names = [f"point_{point.name}_{{}}_{a}" for a in "xyz"]
+        for quantity, unit in (("position", "m"), ("velocity", "m/s"), ("acceleration", "m/s^2")):
+            start = position if quantity == "position" else 0.0
+            named = [n.format(quantity) for n in names]
+            out.append(channels(named, unit, {quantity: rows}, mean=start))
+    return join_outputs([*out, *_feedback_outputs(system)])
+
+
+def _feedback_outputs(system: System) -> Iterator[LinearOutputs]:
+    """Yield what nonlinear drag, moorings and rotor take from the motion."""
+    dofs, units = system.dofs, [dof_unit(dof) for dof in PLATFORM_DOFS]
+    platform = of_platform(dofs, np.eye(6))
+    yield make_outputs(DEVIATIONS, units, dofs, position=platform)
+    yield make_outputs(DRAG_VELOCITIES, [f"{unit}/s" for unit in units], dofs, velocity=platform)
+    if system.rotor is not None:
+        position, velocity = sensor_rows(system)
+        units = ["m/s", "m/s", "rad/s", "rad/s"]
+        yield make_outputs(SENSED_ROWS, units, dofs, position=position, velocity=velocity)
+
+
+def _fairlead_forces(system: System, state: MooringState, mooring: MooringSystem) -> LinearOutputs:
+    """Return the force of every line on its fairlead."""
+    offset = np.asarray(state.offset)
+    steps = np.diag(_SMALL)
+    forces = fairlead_forces(mooring, np.concatenate([[offset], offset + steps, offset - steps]))
+    forces = forces.reshape(13, -1)
+    gradient = (forces[1:7] - forces[7:]).T / (2 * _SMALL)
+    names = [f"fairlead_{k}_{a}" for k in range(1, len(mooring.line_names) + 1) for a in "xyz"]
+    return make_outputs(
+        names,
+        ["N"] * len(names),
+        system.dofs,
+        position=of_platform(system.dofs, gradient),
+        mean=forces[0],
+    )
+
+
+def fairlead_points(mooring: MooringSystem, state: MooringState) -> list[ConnectionPoint]:
+    """Return the fairleads as points, with the forces of the lines in a mean position."""
+    forces = fairlead_forces(mooring, np.asarray(state.offset))
+    return [
+        ConnectionPoint(name=f"fairlead{k + 1}", position=mooring.position[end], force=forces[k])
+        for k, end in enumerate(mooring.end_b)
+    ]
+
+
+def lever_stiffness(mooring: MooringSystem, state: MooringState) -> NDArray:
+    """Return the stiffness (6, 6) of constant fairlead forces F, whose arms r turn with the hull.
+
+    A rotation θ changes their moment by (θ × r) × F. With a catenary, this is most of the yaw
+    stiffness.
+    """
+    offset, out = np.asarray(state.offset), np.zeros((6, 6))
+    arms = state.point_position[mooring.end_b] - offset[:3]
+    on_hull = np.array(mooring.point_kind)[mooring.end_b, None] == "vessel"
+    products = arms.T @ (fairlead_forces(mooring, offset) * on_hull)
+    out[3:, 3:] = np.trace(products) * np.eye(3) - products
+    return out
+
+
+def fairlead_forces(mooring: MooringSystem, offset: NDArray) -> NDArray:
+    """Return the fairlead forces (..., l, 3) at platform offsets (..., 6)."""
+    state = mooring_state(mooring, offset)
+    ends = (
+        state.point_position[..., mooring.end_b, :2],
+        state.point_position[..., mooring.end_a, :2],
+    )
+    way = ends[1] - ends[0]
+    way = way / np.maximum(np.linalg.norm(way, axis=-1, keepdims=True), 1e-9)
+    pull = state.fairlead_horizontal[..., None] * way
+    return np.concatenate([pull, -state.fairlead_vertical[..., None]], axis=-1)

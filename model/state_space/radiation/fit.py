@@ -1,0 +1,354 @@
+"""Radiation memory as a passive state space.
+
+The state space is a rational fit of K(i omega) = B(omega) + i omega (A(omega) - A_inf), the
+transform of the retardation functions. K(0) = 0 and K falls as 1/s, so K = s G with a G that falls
+as s^-2. G is fitted, and the added mass at low frequency follows from it.
+
+References
+----------
+W. E. Cummins, The impulse response function and ship motions, Schiffstechnik 9 (1962).
+T. Perez and T. I. Fossen, A Matlab toolbox for parametric identification of radiation-force models
+of ships and offshore structures, Modeling, Identification and Control 30 (2009).
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+from scipy.linalg import block_diag
+from scipy.sparse import coo_array
+from scipy.sparse.csgraph import connected_components
+
+from model.conventions import PLATFORM_DOFS, freeze
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.hydro.radiation import added_mass_of_damping, retardation_transform
+from model.state_space.equations import froude_factor
+from model.state_space.radiation.passivity import (
+    DampingCheck,
+    check_grid,
+    nearest_passive,
+    realise,
+    symmetric,
+)
+from model.state_space.radiation.refinement import KnownRadiation, damping_weight, refine_radiation
+from model.state_space.rational import (
+    START_DAMPING,
+    RationalBasis,
+    RationalFit,
+    fit_rational,
+    frequency_response,
+    reweighted,
+    stalled,
+    starting_poles,
+)
+from model.state_space.sensitivity import ResponseSensitivity
+
+# A diagonal term below this part of the largest translation or rotation is rounding, for example
+# the yaw of a body of revolution.
+_ROUNDING = 1e-4
+_SIGNIFICANT = 0.01  # of the geometric mean of the two diagonal peaks
+_TARGET = 0.005  # largest error, relative to the peak of a pair and to any response
+_RESPONSE_WEIGHT = 0.58  # of a relative error of a response beside one of K relative to its peak
+_WEIGHT_BETWEEN, _WEIGHT_BEYOND = 0.1, 0.01  # of an error of K between and outside the data
+_NOISY = 0.02  # of the peak of K: scatter above the tolerance of a response is not fitted
+_NOISE_WIDTH = 0.1  # relative range of frequencies whose largest scatter counts
+_MAX_WEIGHT = 1000.0  # of an error of K because of the responses
+_AROUND_RESONANCE = (0.985, 1.0, 1.015)  # the half-power points of a mode with 1.5 % of damping
+_TOP = 3.3  # rad/s at full scale, up to which responses count
+# The search adds one pair at a time. Its limits bound the effort; the tolerance sets the order.
+_FIRST_POLES, _POLE_STEP, _MAX_POLES = 8, 2, 30
+_RESPONSE_BETWEEN = 0.6  # of `_RESPONSE_WEIGHT` between the data, where K is only interpolated
+_PATIENCE = 5  # fits without a tenth of improvement before no more poles are added
+_ROUNDS = 6  # of reweighting under the conditions of passivity
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RadiationFit:
+    """Radiation force -(C z) with z' = A z + B v for platform velocities v (6).
+
+    Attributes
+    ----------
+    a, b, c : (r, r), (r, 6), (6, r) array
+    added_mass_change : (6, 6) array
+        Change of the infinite-frequency added mass of the data. Panel codes give it to a few parts
+        in ten thousand, and no kernel fits added mass and damping that differ by that much.
+    error : (6, 6) array
+        Largest |K_fit - K| over the data relative to the largest |K| of the pair, NaN where the
+        pair is not significant and left out.
+    blocks : tuple of tuple of str
+        Degrees of freedom that are coupled.
+    orders : tuple of int
+        Number of poles of each block.
+    min_damping : tuple of float
+        Lowest eigenvalue of the scaled damping matrix before and after passivity was enforced.
+    """
+
+    a: NDArray
+    b: NDArray
+    c: NDArray
+    added_mass_change: NDArray
+    error: NDArray
+    blocks: tuple[tuple[str, ...], ...]
+    orders: tuple[int, ...]
+    min_damping: tuple[float, float]
+
+    def __post_init__(self) -> None:
+        freeze(self, a=("r", "r"), b=("r", 6), c=(6, "r"), added_mass_change=(6, 6), error=(6, 6))
+
+    @property
+    def largest_error(self) -> float:
+        """Largest error of all significant pairs, relative to the peak of the pair."""
+        return float(np.nanmax(self.error, initial=0.0))
+
+    def __call__(self, omega: ArrayLike) -> NDArray:
+        """Return K (n, 6, 6) at omega (n) [rad/s], about the infinite added mass of the data."""
+        omega = np.asarray(omega, dtype=float)
+        memory = frequency_response(self.a, self.b, self.c, omega)
+        return memory + 1j * omega[:, None, None] * self.added_mass_change
+
+
+def fit_radiation(
+    hydro: HydroCoefficients,
+    responses: ResponseSensitivity | None = None,
+    *,
+    data: ArrayLike | None = None,
+) -> RadiationFit:
+    """Return a stable, passive state space of the radiation of a body.
+
+    Parameters
+    ----------
+    responses : ResponseSensitivity, optional
+        To be met. Poles are placed where errors of K change them much.
+    data : (d,) array, optional
+        Frequencies at which the coefficients were computed [rad/s]. The default is all of `hydro`.
+    """
+    natural = np.zeros(0) if responses is None else responses.natural
+    data = _beside_singularities(hydro, np.asarray(hydro.omega if data is None else data))
+    omega, floor = _fitting_grid(data, natural, _TOP * froude_factor(hydro))
+    per_error = np.zeros((len(omega), 6, 6)) if responses is None else responses.to_radiation(omega)
+    k = retardation_transform(hydro, omega)
+    peak = np.maximum(np.abs(k[floor == 1]).max(axis=0), 1e-300)
+    noise = _noise(hydro, omega) / peak
+    trust = np.where(noise > _NOISY, _TARGET / np.maximum(noise, _NOISY), 1.0)
+    known = KnownRadiation(omega=omega, k=k, floor=floor, trust=trust)
+    inertia = omega[known.nodes][-1] * np.abs(np.diag(infinite_added_mass(hydro)))
+    significant = _significant(np.abs(known.k[known.nodes].real).max(axis=0), inertia)
+    blocks = _blocks(significant)
+    first = [_fit_block(known, per_error, block) for block in blocks]
+    fits, after = refine_radiation([f.fit for f in first], blocks, known, responses)
+    change, together = np.zeros((6, 6)), np.zeros((6, 6), dtype=bool)
+    for block, fit in zip(blocks, fits, strict=True):
+        span = np.ix_(block, block)
+        change[span], together[span] = symmetric(fit.constant), True
+    a, b, c = _stack(blocks, fits)
+    memory = frequency_response(a, b, c, omega[known.nodes])
+    fitted = memory + 1j * omega[known.nodes, None, None] * change
+    error = np.abs(fitted - known.k[known.nodes]).max(axis=0) / peak
+    return RadiationFit(
+        a=a,
+        b=b,
+        c=c,
+        added_mass_change=change,
+        error=np.where(significant & together, error, np.nan),
+        orders=tuple(f.order for f in fits),
+        blocks=tuple(tuple(PLATFORM_DOFS[k] for k in block) for block in blocks),
+        min_damping=(min((f.min_damping for f in first), default=0.0), after),
+    )
+
+
+def _fitting_grid(data: NDArray, natural: NDArray, top: float) -> tuple[NDArray, NDArray]:
+    """Return frequencies [rad/s] to fit at and the minimum weight of an error of K there.
+
+    They are those of the data (weight 1) and some between. Those beyond them, from a quarter of the
+    lowest to twice the highest, keep the fit from growing where no data constrain it.
+    """
+    low, high = data[0], data[-1]
+    resonances = np.outer(natural, _AROUND_RESONANCE).ravel()
+    inside = (resonances > low) & (resonances < high)
+    between = np.concatenate([(data[1:] + data[:-1]) / 2, resonances[inside]])
+    tail = np.linspace(high, max(1.35 * high, top), 16)[1:]
+    beyond = np.concatenate(
+        [low / np.array([4, 2]), resonances[~inside], tail, high * np.array([1.5, 2])]
+    )
+    floor = np.repeat(
+        [1.0, _WEIGHT_BETWEEN, _WEIGHT_BEYOND], [len(data), len(between), len(beyond)]
+    )
+    omega, first = np.unique(np.concatenate([data, between, beyond]), return_index=True)
+    return omega, floor[first]
+
+
+def _beside_singularities(hydro: HydroCoefficients, data: NDArray) -> NDArray:
+    """Return the frequencies (d,) at which the scatter is below the peak of the damping.
+
+    An undamped resonance, as of a moonpool, makes the added mass singular. Its values would set the
+    peak of K, to which all tolerances refer.
+    """
+    peak = np.abs(retardation_transform(hydro, data).real).max(axis=0)
+    radiates = np.diag(_significant(peak, data[-1] * np.abs(np.diag(infinite_added_mass(hydro)))))
+    singular = (np.einsum("nii->ni", _noise(hydro, data)) > np.diag(peak))[:, radiates].any(axis=1)
+    return data if singular.mean() > 0.5 else data[~singular]
+
+
+def _noise(hydro: HydroCoefficients, omega: NDArray) -> NDArray:
+    """Return the scatter (n, 6, 6) of K that no causal fit follows, near frequencies (n) [rad/s].
+
+    It is the second difference of the added mass that the damping does not imply, times omega.
+    """
+    data = hydro.omega[:, None, None]
+    residual = hydro.added_mass - added_mass_of_damping(hydro, hydro.omega)
+    scatter = data[1:-1] * np.abs(np.diff(residual, 2, axis=0))
+    near = np.abs(hydro.omega[1:-1] / omega[:, None] - 1) < _NOISE_WIDTH
+    return (near[..., None, None] * scatter).max(axis=1, initial=0.0)
+
+
+def _significant(peak: NDArray, inertia: NDArray) -> NDArray:
+    """Return which pairs (6, 6) radiate.
+
+    peak (6, 6) is the largest damping, inertia (6) what rounding is compared with. Added mass that
+    varies without damping is not causal; it is numerical noise.
+    """
+    diagonal = np.diag(peak)
+    largest = np.repeat([diagonal[:3].max(), diagonal[3:].max()], 3)
+    # a hull of strips alone has no radiation
+    live = (diagonal > _ROUNDING * largest) & (diagonal > 1e-12 * inertia)
+    coupled = peak > _SIGNIFICANT * np.sqrt(np.outer(diagonal, diagonal))
+    return coupled & (peak > 0) & live & live[:, None]
+
+
+def _blocks(significant: NDArray) -> list[list[int]]:
+    """Return the groups of degrees of freedom that significant pairs connect."""
+    count, label = connected_components(coo_array(significant), directed=False)
+    groups = [[int(i) for i in np.flatnonzero(label == k)] for k in range(count)]
+    return [g for g in groups if significant[np.ix_(g, g)].any()]
+
+
+@dataclass(frozen=True, eq=False)
+class _PassiveFit:
+    """Passive fit of G of a block.
+
+    error is the largest error, min_damping the lowest eigenvalue before passivity was enforced.
+    """
+
+    fit: RationalFit
+    error: float
+    min_damping: float
+
+
+@dataclass(frozen=True, eq=False)
+class _BlockProblem:
+    """G (n, c) of one block at omega (n) [rad/s].
+
+    weight (2, n, c) is that of the least squares, error_weight (n, c) that of the error that is
+    evaluated, scale (m) that of the degrees of freedom.
+    """
+
+    omega: NDArray
+    g: NDArray
+    weight: NDArray
+    error_weight: NDArray
+    scale: NDArray
+
+
+def _fit_block(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _PassiveFit:
+    """Return the passive fit of G = K / (i omega) of one block with the fewest poles.
+
+    Poles are added where the error is largest. A single pair is also fitted afresh with every
+    number of poles. Data that are not causal or passive themselves may prevent the target from
+    being reached; then the fewest poles within two per cent of the smallest error are taken.
+    """
+    problem = _block_problem(known, per_error, block)
+    low, high = known.omega[known.nodes][[0, -1]]
+    fits: list[_PassiveFit] = []
+    for order in range(_FIRST_POLES, _MAX_POLES + 1, _POLE_STEP):
+        starts = []
+        if not fits or len(block) == 1:
+            starts.append(starting_poles(order, 4 * low, high))
+        if fits:
+            error = np.abs(fits[-1].fit(problem.omega) - problem.g) * problem.error_weight
+            worst = problem.omega[error.max(axis=1).argmax()]
+            starts.append(np.append(fits[-1].fit.poles, (1j - START_DAMPING) * worst))
+        fits.append(min((_fit_from(problem, poles) for poles in starts), key=lambda f: f.error))
+        errors = [f.error for f in fits]
+        if errors[-1] <= _TARGET or stalled(errors, _PATIENCE):
+            break
+    enough = max(_TARGET, 1.02 * min(errors))
+    return next(f for f in fits if f.error <= enough)
+
+
+def _block_problem(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _BlockProblem:
+    """Return the problem of one block, with the pairs of its upper triangle as responses.
+
+    Where the damping is small its own error has more weight: that is at low frequency, where modes
+    that are damped by drag are.
+    """
+    rows, columns = np.array(block)[np.array(np.triu_indices(len(block)))]
+    omega, nodes, k = known.omega[:, None], known.nodes, known.k[:, rows, columns]
+    peak = np.maximum(np.abs(k[nodes]).max(axis=0), 1e-300)
+    factor = _RESPONSE_WEIGHT * np.where(nodes, 1.0, _RESPONSE_BETWEEN)[:, None]
+    by_responses = factor * per_error[:, rows, columns] * peak
+    need = (
+        np.clip(by_responses, known.floor[:, None] * known.trust[:, rows, columns], _MAX_WEIGHT)
+        / peak
+    )
+    added_mass = np.maximum(omega, known.omega[nodes][0] * 4) * need
+    damping = added_mass * damping_weight(np.abs(k.real) / peak)
+    return _BlockProblem(
+        omega=known.omega,
+        g=k / (1j * omega),
+        weight=np.stack([added_mass, damping]),
+        error_weight=omega * need,
+        scale=np.sqrt(peak[rows == columns]),
+    )
+
+
+def _fit_from(problem: _BlockProblem, poles: NDArray) -> _PassiveFit:
+    """Return the passive fit with the poles that vector fitting finds from starting poles.
+
+    Its coefficients follow by least squares, reweighted where errors are large.
+    """
+    poles = fit_rational(problem.omega, problem.g, problem.weight, poles, problem.error_weight)[
+        0
+    ].poles
+    basis, check = RationalBasis(poles), check_grid(poles, problem.omega)
+    columns = basis(1j * problem.omega)
+    rows = (1j * check[:, None] * basis(1j * check)).real
+    unknowns = columns.shape[1] * problem.g.shape[1]
+    checks, planes = [DampingCheck(rows, problem.scale, slice(0, unknowns))], None
+    fits, weight, minima = [], problem.weight, []
+    for _ in range(_ROUNDS):
+        free, root = _least_squares(columns, problem.g, weight)
+        z, planes, before = nearest_passive(free, root, checks, planes)
+        coefficients = z.reshape(-1, columns.shape[1]).T
+        error = np.abs(columns @ coefficients - problem.g) * problem.error_weight
+        fits.append((float(error.max()), coefficients))
+        minima.append(before)
+        weight = reweighted(weight, error)
+    smallest, coefficients = min(fits, key=lambda f: f[0])
+    return _PassiveFit(basis.combine(coefficients), smallest, minima[0])
+
+
+def _least_squares(columns, g, weight) -> tuple[NDArray, NDArray]:
+    """Return free coefficients (c f) by pair, and the inverse root of the normal equations."""
+    out, roots = [], []
+    for k in range(g.shape[1]):
+        tall = np.concatenate([weight[0][:, [k]] * columns.real, weight[1][:, [k]] * columns.imag])
+        target = np.concatenate([weight[0][:, k] * g[:, k].real, weight[1][:, k] * g[:, k].imag])
+        q, r = np.linalg.qr(tall)
+        inverse = np.linalg.pinv(r, rcond=1e-10)
+        out.append(inverse @ (q.T @ target))
+        roots.append(inverse)
+    return np.concatenate(out), block_diag(*roots)
+
+
+def _stack(blocks: list[list[int]], fits: list[RationalFit]) -> tuple[NDArray, NDArray, NDArray]:
+    """Return A, B (r, 6) and C (6, r) of all blocks."""
+    parts = [realise(fit) for fit in fits]
+    count = sum(len(a) for a, _, _ in parts)
+    a, b, c, at = np.zeros((count, count)), np.zeros((count, 6)), np.zeros((6, count)), 0
+    for block, (a_block, b_block, c_block) in zip(blocks, parts, strict=True):
+        span = slice(at, at + len(a_block))
+        a[span, span], b[span, block], c[block, span] = a_block, b_block, c_block
+        at += len(a_block)
+    return a, b, c

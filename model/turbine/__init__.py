@@ -1,0 +1,1 @@
+"""The turbine: structure, aerodynamics, controller, and linearisations of other programs."""

@@ -1,0 +1,101 @@
+"""Aerodynamic data of blades and tower, and the condition of a rotor that does not operate."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import cached_property
+
+import numpy as np
+
+from model.describe import brief_repr
+from model.turbine.aero.blade_element import (
+    BladeElementRotor,
+    BladeSections,
+    WakeModel,
+    blade_performance,
+)
+from model.turbine.aero.performance import RotorPerformance
+from model.turbine.aero.tower import TowerDrag, TowerInfluence
+from model.turbine.aero.unsteady import UnsteadyAerofoils
+from model.turbine.structure.turbine import Rotor
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Aerodynamics:
+    """Blade sections, wake model and tower drag, as in AeroDyn's input files.
+
+    Attributes
+    ----------
+    hub_radius : float
+        For the hub loss [m].
+    tower : TowerDrag or None
+        None omits the aerodynamic loads on the tower.
+    tower_influence : TowerInfluence or None
+        None if the tower does not disturb the wind at the blades.
+    unsteady : UnsteadyAerofoils or None
+        None stands for steady polars.
+    """
+
+    blade: BladeSections
+    hub_radius: float = 0.0
+    wake: WakeModel = field(default_factory=WakeModel)
+    tower: TowerDrag | None = None
+    tower_influence: TowerInfluence | None = None
+    unsteady: UnsteadyAerofoils | None = None
+
+    __repr__ = brief_repr
+
+    def __post_init__(self) -> None:
+        root = self.blade.radius[0]
+        if not 0 <= self.hub_radius <= root:
+            raise ValueError(f"hub_radius is {self.hub_radius:g} m, expected 0 to {root:g} m")
+
+    def blade_elements(self, rotor: Rotor) -> BladeElementRotor:
+        """Return the blades with the number, shaft tilt and cone angle of a rotor."""
+        return BladeElementRotor(
+            blade=self.blade,
+            blades=rotor.blades,
+            hub_radius=self.hub_radius,
+            tilt=rotor.tilt,
+            cone=rotor.cone,
+            wake=self.wake,
+        )
+
+    def performance(self, rotor: Rotor, air_density: float) -> RotorPerformance:
+        """Return the power and thrust coefficients, which are computed once for each geometry."""
+        key = (rotor.blades, rotor.tilt, rotor.cone, air_density)
+        if key not in self._performance:
+            self._performance[key] = blade_performance(
+                self.blade_elements(rotor),
+                rotor_speed=1.0,
+                air_density=air_density,
+                source="blades and aerofoils of AeroDyn",
+            )
+        return self._performance[key]
+
+    @cached_property
+    def _performance(self) -> dict[tuple[float, ...], RotorPerformance]:
+        return {}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Parked:
+    """A parked or idling rotor.
+
+    Attributes
+    ----------
+    yaw_error : float
+        Direction of the wind in the axes of the nacelle [rad].
+    blade_pitch : float
+        [rad]
+    azimuth : float or None
+        Of the first blade, in the direction of rotation from the top [rad]. With None, the mean
+        loads are averaged over the azimuth, and the extremes cover all azimuths.
+    idling : bool
+        Whether the rotor turns freely, at the speed at which the mean torque vanishes.
+    """
+
+    yaw_error: float = 0.0
+    blade_pitch: float = np.pi / 2
+    azimuth: float | None = None
+    idling: bool = False

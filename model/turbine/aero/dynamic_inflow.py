@@ -1,0 +1,53 @@
+"""Dynamic inflow: the wake of a rotor follows a change of wind, speed or pitch with a delay.
+
+The induced wind of the wake in equilibrium passes two first-order filters. The blades experience
+the wind less the delayed induced wind. Their loads are those in equilibrium in another wind, the
+one whose wake leaves the same wind at the blades. `model.turbine.control.time_step` integrates
+these equations.
+
+References
+----------
+H. Snel and J. G. Schepers, Joint investigation of dynamic inflow effects and implementation of an
+engineering method, ECN-C--94-107, 1995 (model of S. Øye).
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from numpy.typing import NDArray
+
+FEEDTHROUGH = 0.6  # of the first filter
+
+
+@dataclass(frozen=True, kw_only=True)
+class DynamicInflow:
+    """Delay of the wake of a rotor.
+
+    Attributes
+    ----------
+    time_constant : float, optional
+        Of the first filter [s]. The default follows from radius, wind and induction.
+    """
+
+    time_constant: float | None = None
+
+    def response(
+        self, omega: NDArray, radius: NDArray, induction: float, wind_speed: float
+    ) -> NDArray:
+        """Return the induced velocity (f, n) over its equilibrium value at a blade's sections.
+
+        Parameters
+        ----------
+        omega : (f,) array
+            Frequencies in the rotating frame, of either sign [rad/s].
+        radius : (n,) array
+            Ascending to the tip [m].
+        induction, wind_speed : float
+            Axial induction [-] and axial wind speed [m/s], averaged over the disk.
+        """
+        slow = 1.1 / (1 - 1.3 * min(induction, 0.5)) * radius[-1] / wind_speed
+        s = 1j * omega[:, None] * (self.time_constant or slow)
+        return (
+            (1 + FEEDTHROUGH * s) / (1 + s) / (1 + (0.39 - 0.26 * (radius / radius[-1]) ** 2) * s)
+        )

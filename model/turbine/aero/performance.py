@@ -1,0 +1,689 @@
+"""The turning rotor from its performance table: thrust, torque and turbine matrices.
+
+Thrust and torque are quasi-steady: they follow wind, rotor speed and blade pitch of the moment as
+the table of coefficients over tip speed ratio and pitch gives them (an equilibrium wake). They act
+at the hub along the tilted shaft and turn with it.
+
+References
+----------
+J. M. Jonkman, NREL/TP-500-41958, 2007, section 2.
+E. A. Bossanyi, The design of closed loop controllers for wind turbines, Wind Energy 3 (2000).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Any
+
+import numpy as np
+import scipy
+from numpy.typing import ArrayLike, NDArray
+
+from model.conventions import PLATFORM_DOFS, freeze, rotation, skew
+from model.describe import brief_repr
+from model.dynamics.dofs import platform_rotation, reindex
+from model.environment.rotor_wind import rotor_sensitivity
+from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS, upright_pose
+from model.turbine.structure.matrices import structural_matrices
+from model.turbine.structure.tower import TOWER_MODES, TowerModes, tower_modes
+from model.turbine.structure.turbine import PitchInput, TurbineMatrices, TurbineStructure
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RotorPerformance:
+    """Power and thrust coefficients of a rotor.
+
+    Attributes
+    ----------
+    pitch : (p,) array
+        Ascending [rad].
+    tip_speed_ratio : (t,) array
+        Ascending [-].
+    power, thrust : (t, p) array
+        Coefficients [-].
+    radius : float
+        Of the disk that makes them dimensional [m].
+    air_density : float
+        [kg/m³]
+    induction : (t, p) array, optional
+        Axial induction that the blades experience on average [-]. The default follows from the
+        thrust of the whole disk by momentum theory.
+
+    Raises
+    ------
+    ValueError
+        If the table has fewer than four values in a direction or a dimension is not positive.
+    """
+
+    pitch: NDArray
+    tip_speed_ratio: NDArray
+    power: NDArray
+    thrust: NDArray
+    radius: float
+    air_density: float = 1.225
+    source: str = ""
+    induction: NDArray = None  # type: ignore[assignment]  # set below
+
+    def __post_init__(self) -> None:
+        if self.induction is None:
+            slowed = (1 - np.sqrt(1 - np.clip(self.thrust, -1.0, 0.96))) / 2
+            object.__setattr__(self, "induction", slowed)
+        freeze(self, pitch=("p",), tip_speed_ratio=("t",), power=("t", "p"), thrust=("t", "p"))
+        freeze(self, induction=self.thrust.shape)
+        if min(len(self.pitch), len(self.tip_speed_ratio)) < 4:
+            raise ValueError(
+                "a rotor table needs 4 pitch angles and 4 tip speed ratios or more, not "
+                f"{self.power.shape[::-1]}"
+            )
+        if self.radius <= 0 or self.air_density <= 0:
+            raise ValueError(
+                f"radius {self.radius:g} m and air density {self.air_density:g} kg/m3 must be "
+                "positive"
+            )
+
+    @cached_property
+    def thrust_spline(self) -> scipy.interpolate.RectBivariateSpline:
+        """Bicubic spline of the thrust coefficient over (tip speed ratio, pitch)."""
+        return self._spline(self.thrust)
+
+    @cached_property
+    def torque_spline(self) -> scipy.interpolate.RectBivariateSpline:
+        """Bicubic spline of the torque coefficient, power coefficient over tip speed ratio."""
+        return self._spline(self.power / self.tip_speed_ratio[:, None])
+
+    @cached_property
+    def induction_spline(self) -> scipy.interpolate.RectBivariateSpline:
+        """Bicubic spline of the axial induction."""
+        return self._spline(self.induction)
+
+    def _spline(self, coefficient: NDArray) -> scipy.interpolate.RectBivariateSpline:
+        return scipy.interpolate.RectBivariateSpline(self.tip_speed_ratio, self.pitch, coefficient)
+
+    @property
+    def pressure_area(self) -> float:
+        """Half the air density times the disk area [kg/m]."""
+        return self.air_density * np.pi * self.radius**2 / 2
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RotorDerivatives:
+    """Thrust and torque on the rotor at an operating point, and their derivatives.
+
+    Attributes
+    ----------
+    wind_speed : float
+        Horizontal wind at the hub [m/s].
+    rotor_speed : float
+        [rad/s]
+    pitch : float
+        [rad]
+    thrust, torque : float
+        [N], [N m]
+    thrust_wind, torque_wind : float
+        Per m/s of wind.
+    thrust_speed, torque_speed : float
+        Per rad/s of rotor speed.
+    thrust_pitch, torque_pitch : float
+        Per rad of blade pitch.
+    """
+
+    wind_speed: float
+    rotor_speed: float
+    pitch: float
+    thrust: float
+    torque: float
+    thrust_wind: float
+    thrust_speed: float
+    thrust_pitch: float
+    torque_wind: float
+    torque_speed: float
+    torque_pitch: float
+    source: str = ""
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class OperatingSchedule:
+    """Operating points over the wind speed.
+
+    Attributes
+    ----------
+    wind_speed : (n,) array
+        [m/s]
+    rotor_speed : (n,) array
+        [rad/s]
+    pitch : (n,) array
+        [rad]
+    power : (n,) array
+        Aerodynamic [W].
+    thrust : (n,) array
+        [N]
+    """
+
+    wind_speed: NDArray
+    rotor_speed: NDArray
+    pitch: NDArray
+    power: NDArray
+    thrust: NDArray
+
+    def __post_init__(self) -> None:
+        freeze(
+            self, wind_speed=("n",), rotor_speed=("n",), pitch=("n",), power=("n",), thrust=("n",)
+        )
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RotorFrame:
+    """Position and motion of the hub in the degrees of freedom of a turbine.
+
+    Attributes
+    ----------
+    axis : (3,) array
+        Unit vector along the shaft downwind.
+    hub : (3,) array
+        From the platform reference point [m].
+    arm : (3,) array
+        From the tower top to the hub [m].
+    motion : (6, q) array
+        Translation and rotation of the hub per unit of each degree of freedom.
+    """
+
+    axis: NDArray
+    hub: NDArray
+    arm: NDArray
+    motion: NDArray
+
+    def __post_init__(self) -> None:
+        freeze(self, axis=(3,), hub=(3,), arm=(3,), motion=(6, "q"))
+
+    @property
+    def translation(self) -> NDArray:
+        """Translation (3, q) of the hub per unit of each degree of freedom."""
+        return self.motion[:3]
+
+    @property
+    def rotation(self) -> NDArray:
+        """Rotation (3, q) of the nacelle per unit of each degree of freedom."""
+        return self.motion[3:]
+
+    @property
+    def thrust_row(self) -> NDArray:
+        """Motion (q) of the hub along the shaft: the generalised force of a unit thrust."""
+        return self.axis @ self.translation
+
+    @property
+    def torque_row(self) -> NDArray:
+        """Rotation (q) of the nacelle about the shaft: the generalised force of a unit torque."""
+        return self.axis @ self.rotation
+
+
+def rotor_performance(
+    table: Any, radius: float, air_density: float, wind_speed: float | None = None
+) -> RotorPerformance:
+    """Return the coefficients of a rotor table at one of its wind speeds.
+
+    Parameters
+    ----------
+    table : object
+        With `wind_speed` (w) and `power` and `thrust` (w, t, p), as a reader gives it.
+    radius : float
+        Of the disk [m].
+    air_density : float
+        [kg/m³]
+    wind_speed : float, optional
+        Picks the nearest block [m/s]. The default is the first.
+    """
+    speeds = np.asarray(table.wind_speed, dtype=float)
+    k = 0 if wind_speed is None else int(np.argmin(np.abs(speeds - wind_speed)))
+    return RotorPerformance(
+        pitch=table.pitch,
+        tip_speed_ratio=table.tip_speed_ratio,
+        power=table.power[k],
+        thrust=table.thrust[k],
+        radius=radius,
+        air_density=air_density,
+        source=table.source,
+    )
+
+
+def performance_in_turbulence(rotor: RotorPerformance, intensity: ArrayLike) -> RotorPerformance:
+    """Return the coefficients of a rotor whose sections meet different winds.
+
+    Each section meets the mean wind over the disk and a Gaussian deviation from it, with its wake
+    in equilibrium. The curvature of thrust and torque over the wind changes their means.
+
+    Parameters
+    ----------
+    intensity : float or (t,) array
+        Standard deviation of the wind within the disk over the mean, also for each tip speed ratio
+        [-].
+    """
+    nodes, weights = np.polynomial.hermite_e.hermegauss(9)
+    ratio, pitch = rotor.tip_speed_ratio[:, None], rotor.pitch
+    intensity = np.broadcast_to(intensity, len(ratio))[:, None]
+    thrust, torque = np.zeros((2, len(ratio), len(pitch)))
+    for node, weight in zip(nodes, weights / weights.sum(), strict=True):
+        wind_ratio = np.maximum(1 + intensity * node, 0.1)
+        local = np.clip(ratio / wind_ratio, ratio[0], ratio[-1])
+        thrust += weight * wind_ratio**2 * rotor.thrust_spline.ev(local, pitch)
+        torque += weight * wind_ratio**2 * rotor.torque_spline.ev(local, pitch)
+    return replace(rotor, thrust=thrust, power=ratio * torque)
+
+
+def mean_loads(
+    rotor: RotorPerformance, wind: NDArray, speed: ArrayLike, pitch: ArrayLike, within: float
+) -> NDArray:
+    """Return thrust [N] and torque [N m] (2, k) in winds (k,) that vary within the disk [m/s].
+
+    See `performance_in_turbulence`. Rotor speed and blade pitch are in rad/s and rad.
+    """
+    nodes, weights = np.polynomial.hermite_e.hermegauss(9)
+    local = np.maximum(wind + within * nodes[:, None], 0.1 * wind)
+    ratio = np.clip(np.multiply(speed, rotor.radius) / local, *rotor.tip_speed_ratio[[0, -1]])
+    loads = (
+        rotor.thrust_spline.ev(ratio, pitch),
+        rotor.radius * rotor.torque_spline.ev(ratio, pitch),
+    )
+    return rotor.pressure_area * weights / weights.sum() @ (np.array(loads) * local**2)
+
+
+def rotor_derivatives(
+    rotor: RotorPerformance, wind_speed: float, rotor_speed: float, pitch: float
+) -> RotorDerivatives:
+    """Return thrust, torque and their derivatives at an operating point.
+
+    Parameters
+    ----------
+    wind_speed : float
+        At the hub [m/s].
+    rotor_speed : float
+        [rad/s]
+    pitch : float
+        [rad]
+
+    Raises
+    ------
+    ValueError
+        If the operating point is outside the table.
+    """
+    if wind_speed <= 0 or rotor_speed <= 0:
+        raise ValueError(
+            f"the rotor turns in wind: wind speed {wind_speed:g} m/s and rotor speed "
+            f"{rotor_speed:g} rad/s must be positive"
+        )
+    ratio = rotor_speed * rotor.radius / wind_speed
+    _inside("tip speed ratio", ratio, rotor.tip_speed_ratio, 1.0, "")
+    _inside("blade pitch", pitch, rotor.pitch, 180 / np.pi, " deg")
+    force, r, u = rotor.pressure_area * wind_speed**2, rotor.radius, wind_speed
+    point, out = np.array([[ratio], [pitch]]), {}
+    for name, spline, scale in (
+        ("thrust", rotor.thrust_spline, force),
+        ("torque", rotor.torque_spline, force * r),
+    ):
+        c, by_ratio, by_pitch = (
+            float(spline.ev(point[0], point[1], dx, dy)[0]) for dx, dy in ((0, 0), (1, 0), (0, 1))
+        )
+        out[name] = scale * c
+        out[f"{name}_wind"] = scale / u * (2 * c - ratio * by_ratio)
+        out[f"{name}_speed"] = scale * by_ratio * r / u
+        out[f"{name}_pitch"] = scale * by_pitch
+    return RotorDerivatives(
+        wind_speed=wind_speed, rotor_speed=rotor_speed, pitch=pitch, source=rotor.source, **out
+    )
+
+
+def wind_from_load(
+    rotor: RotorPerformance,
+    rotor_speed: ArrayLike,
+    pitch: ArrayLike,
+    load: ArrayLike,
+    *,
+    kind: str = "torque",
+) -> NDArray:
+    """Return the wind relative to the hub in which a rotor has a torque or a thrust.
+
+    Parameters
+    ----------
+    rotor_speed, pitch, load : (...) array
+        [rad/s], [rad], [N m] or [N]
+    kind : {"torque", "thrust"}
+
+    Returns
+    -------
+    (...) array
+        Between 3 and 35 m/s, where both grow with the wind [m/s].
+    """
+    rotor_speed, load = np.asarray(rotor_speed, dtype=float), np.asarray(load, dtype=float)
+    spline, arm = (
+        (rotor.torque_spline, rotor.radius) if kind == "torque" else (rotor.thrust_spline, 1.0)
+    )
+    low, high = np.full_like(load, 3.0), np.full_like(load, 35.0)
+    for _ in range(40):
+        wind = (low + high) / 2
+        ratio = np.clip(rotor_speed * rotor.radius / wind, *rotor.tip_speed_ratio[[0, -1]])
+        above = rotor.pressure_area * arm * wind**2 * spline.ev(ratio, pitch) > load
+        low, high = np.where(above, low, wind), np.where(above, wind, high)
+    return (low + high) / 2
+
+
+def operating_schedule(
+    rotor: RotorPerformance,
+    wind_speed: ArrayLike,
+    *,
+    rated_power: float,
+    rated_speed: float,
+    minimum_speed: float = 0.0,
+    fine_pitch: float | None = None,
+) -> OperatingSchedule:
+    """Return rotor speed and pitch over the wind speed.
+
+    Below rated wind the rotor runs at its best tip speed ratio and fine pitch, and at the minimum
+    speed with the pitch of maximum power. Where the power would exceed the rated one, the pitch
+    goes towards feather until the power is the rated one.
+
+    Parameters
+    ----------
+    wind_speed : (n,) array
+        [m/s]
+    rated_power : float
+        Of the rotor: electrical power over all efficiencies [W]. If infinite, the pitch is fixed.
+    rated_speed, minimum_speed : float
+        [rad/s]
+    fine_pitch : float, optional
+        [rad]. The default is that of the largest power coefficient.
+
+    Raises
+    ------
+    ValueError
+        If a wind speed is outside the table or no pitch holds the power.
+    """
+    wind = np.atleast_1d(np.asarray(wind_speed, dtype=float))
+    best, fine = best_point(rotor, fine_pitch)
+    speed = np.clip(best * wind / rotor.radius, minimum_speed, rated_speed)
+    ratio = speed * rotor.radius / wind
+    for value in (ratio.min(), ratio.max()):
+        _inside("tip speed ratio", value, rotor.tip_speed_ratio, 1.0, "")
+    pitch = np.linspace(fine, rotor.pitch[-1], 4001)
+    power = (
+        rotor.pressure_area
+        * wind[:, None] ** 3
+        * ratio[:, None]
+        * rotor.torque_spline.ev(ratio[:, None], pitch)
+    )
+    too_fast = (best * wind / rotor.radius < minimum_speed) & np.isfinite(rated_power)
+    start = np.where(too_fast, np.argmax(power, axis=1), 0)
+    beyond = np.arange(len(pitch)) >= start[:, None]
+    too_much = power[np.arange(len(wind)), start] > rated_power
+    first = np.argmax(beyond & (power <= rated_power), axis=1)
+    if np.any(too_much & (first == 0)):
+        bad = wind[too_much & (first == 0)][0]
+        raise ValueError(
+            f"no pitch up to {np.degrees(rotor.pitch[-1]):g} deg holds {rated_power / 1e6:g} MW at "
+            f"{bad:g} m/s"
+        )
+    chosen = pitch[start]
+    chosen[too_much] = _crossing(power[too_much], pitch, first[too_much], rated_power)
+    area, ratio_torque = rotor.pressure_area, ratio * rotor.torque_spline.ev(ratio, chosen)
+    return OperatingSchedule(
+        wind_speed=wind,
+        rotor_speed=speed,
+        pitch=chosen,
+        power=area * wind**3 * ratio_torque,
+        thrust=area * wind**2 * rotor.thrust_spline.ev(ratio, chosen),
+    )
+
+
+def spinning_inertia(structure: TurbineStructure) -> float:
+    """Return the inertia of hub and blades about the shaft [kg m²]."""
+    rotor = structure.rotor
+    return float(
+        rotor.hub_inertia
+        + rotor.blades * rotor.node_mass @ (rotor.node_radius * np.cos(rotor.cone)) ** 2
+    )
+
+
+def rotor_frame(structure: TurbineStructure, dofs: Sequence[str], point: ArrayLike) -> RotorFrame:
+    """Return position and motion of the hub in fixed axes, at an operating point (q,) [m, rad].
+
+    Degrees of freedom other than platform motions and tower modes do not move the hub.
+    """
+    position = dict(zip(dofs, np.asarray(point), strict=True))
+    pose = upright_pose(structure, {mode: position.get(mode, 0.0) for mode in TOWER_MODES})
+    heel = rotation([position.get(dof, 0.0) for dof in PLATFORM_DOFS[3:]])
+    upright = pose.nacelle_motion(pose.apex[0], RIGID_ROTOR_DOFS)
+    motion = np.kron(np.eye(2), heel) @ upright @ platform_rotation(RIGID_ROTOR_DOFS, heel).T
+    return RotorFrame(
+        axis=heel @ pose.shaft[0, :, 0],
+        hub=heel @ pose.apex[0],
+        arm=heel @ (pose.apex - pose.top)[0],
+        motion=reindex(motion, RIGID_ROTOR_DOFS, tuple(dofs)),
+    )
+
+
+def hub_sensitivity(
+    frame: RotorFrame,
+    rotor: RotorDerivatives,
+    gradient_arm: float,
+    radius: float,
+    *,
+    collective: bool = True,
+) -> tuple[NDArray, NDArray]:
+    """Return hub force and moment per wind at the hub and per rotation rate of the nacelle.
+
+    They are summed over three or more equal blades, whose elements respond to their own axial and
+    tangential wind. Collective axial wind and rotor speed give thrust and torque. Wind along the
+    disk gives a moment of half of dT/dOmega about its own direction and a force along it. A tilt or
+    yaw rate makes a gradient of axial wind, damped by gradient_arm times dT/dU, and a force of half
+    of dQ/dU. The force along the disk is -dQ/dOmega / (2 r²) with r² = radius² / 3. It assumes drag
+    that is spread evenly along the blades, which the table cannot confirm.
+
+    Parameters
+    ----------
+    gradient_arm : float
+        Moment of a unit gradient over the thrust of a unit wind [m²].
+    radius : float
+        Of the rotor [m].
+    collective : bool
+        Whether thrust and torque follow the axial wind and the rotor speed.
+
+    Returns
+    -------
+    by_wind : (6, 3) array
+        Per wind vector [m/s], in the frame of the nacelle.
+    by_rate : (6, 3) array
+        Per rotation rate [rad/s].
+    """
+    n = frame.axis
+    along, across = collective * np.outer(n, n), np.eye(3) - np.outer(n, n)
+    side = -rotor.torque_speed / (2 * radius**2 / 3)
+    by_wind = np.vstack(
+        [
+            rotor.thrust_wind / n[0] * along + side * across,
+            rotor.torque_wind / n[0] * along + rotor.thrust_speed / 2 * across,
+        ]
+    )
+    by_rate = np.vstack(
+        [
+            rotor.thrust_speed * along + rotor.torque_wind / 2 * across,
+            rotor.torque_speed * along - gradient_arm * rotor.thrust_wind * across,
+        ]
+    )
+    return by_wind, by_rate
+
+
+def _gradient_sensitivity(
+    frame: RotorFrame, rotor: RotorDerivatives, gradient_arm: float
+) -> NDArray:
+    """Return hub force and moment (6, 3) per gradient vector [(m/s)/m] of the axial wind.
+
+    Parameters are those of `hub_sensitivity`.
+    """
+    n = skew(frame.axis)
+    return np.vstack([rotor.torque_wind / 2 * n, -gradient_arm * rotor.thrust_wind * n])
+
+
+def gyroscopic_matrix(frame: RotorFrame, momentum: float) -> NDArray:
+    """Return the antisymmetric gyroscopic matrix (q, q) of an angular momentum [kg m²/s]."""
+    return -frame.rotation.T @ skew(momentum * frame.axis) @ frame.rotation
+
+
+def follower_stiffness(shapes: TowerModes, frame: RotorFrame, rotor: RotorDerivatives) -> NDArray:
+    """Return the stiffness (q, q) of mean thrust and torque that turn with the nacelle.
+
+    Forces are in space and moments about the moving reference point, as in a linearisation: heave
+    by pitch is +T, sway by yaw -T.
+
+    Returns
+    -------
+    (q, q) array
+    """
+    turn, moved = frame.rotation[:, 6:], frame.translation[:, 6:]
+    thrust, torque = rotor.thrust * frame.axis, rotor.torque * frame.axis
+    # changes of thrust and torque (3, k) as the tower bends
+    turned, twisted = -skew(thrust) @ turn, -skew(torque) @ turn
+    out = np.zeros((frame.motion.shape[1],) * 2)
+    out[:3, 3:6], out[3:6, 3:6] = skew(thrust), skew(np.cross(frame.hub, thrust) + torque)
+    out[:3, 6:] = -turned
+    out[3:6, 6:] = skew(thrust) @ moved - skew(frame.hub) @ turned - twisted
+    # second derivative of the translation of the hub, times the thrust
+    bend = np.outer(turn.T @ frame.arm, turn.T @ thrust)
+    bend -= thrust @ frame.arm * turn.T @ turn
+    second = (bend + bend.T) / 2 - thrust[2] * shapes.top_shortening
+    out[6:, 6:] = -(moved.T @ turned + second + turn.T @ twisted)
+    return out
+
+
+def operating_turbine(
+    structure: TurbineStructure,
+    modes: Sequence[str],
+    rotor: RotorDerivatives,
+    *,
+    gradient_arm: float | None = None,
+    collective: bool = True,
+) -> TurbineMatrices:
+    """Return the turbine at an operating point with fixed rotor speed and pitch and rigid blades.
+
+    Structure, gravity and structural damping are those of the parked turbine. Aerodynamic damping
+    and stiffness, gyroscopic moments, mean thrust and torque and the wind force are added. The
+    matrices hold where weight and thrust bend the tower.
+
+    Parameters
+    ----------
+    gradient_arm : float, optional
+        [m²]. The default is that of `rotor_sensitivity`.
+    collective : bool
+        Whether thrust and torque follow the axial wind. Otherwise they are constant.
+    """
+    if gradient_arm is None:
+        blades = structure.rotor
+        gradient_arm = rotor_sensitivity(
+            blades.diameter, blades.blades, rotor.rotor_speed, rotor.wind_speed
+        ).gradient_arm
+    deflection = np.zeros(len(modes))
+    # the deflection changes the matrices by its own slope, about 1e-2: four steps reach rounding
+    for _ in range(4 if modes else 1):
+        turbine = _at_operating_point(structure, modes, rotor, deflection, gradient_arm, collective)
+        deflection = deflection + np.linalg.solve(turbine.stiffness[6:, 6:], turbine.force[6:])
+    return turbine
+
+
+def _at_operating_point(
+    structure, modes, rotor: RotorDerivatives, deflection, gradient_arm: float, collective: bool
+) -> TurbineMatrices:
+    """Return the matrices with the tower bent by `deflection` (k) [m]."""
+    still = structural_matrices(structure, modes, deflection)
+    frame = rotor_frame(structure, still.dofs, still.point)
+    by_wind, by_rate = hub_sensitivity(
+        frame, rotor, gradient_arm, structure.rotor.diameter / 2, collective=collective
+    )
+    hub = frame.motion
+    damping = hub.T @ (by_wind @ frame.translation - by_rate @ frame.rotation)
+    damping += gyroscopic_matrix(frame, spinning_inertia(structure) * rotor.rotor_speed)
+    leaning = -rotor.wind_speed * hub.T @ by_wind @ skew([1.0, 0.0, 0.0]) @ frame.rotation
+    by_pitch = rotor.thrust_pitch * frame.thrust_row + rotor.torque_pitch * frame.torque_row
+    return replace(
+        still,
+        controls=PitchInput(rotor.pitch, by_pitch) if collective else None,
+        damping=still.damping + damping,
+        stiffness=still.stiffness
+        + follower_stiffness(tower_modes(structure.tower, modes), frame, rotor)
+        + leaning,
+        force=still.force + rotor.thrust * frame.thrust_row + rotor.torque * frame.torque_row,
+        wind_force=hub.T @ by_wind[:, 0],
+        gradient_force=(hub.T @ _gradient_sensitivity(frame, rotor, gradient_arm)[:, [2, 1]]).T,
+        wind_speed=rotor.wind_speed,
+        rotor_speed=rotor.rotor_speed,
+        source=f"structural data of the deck and rotor table {rotor.source}".strip(),
+    )
+
+
+def best_point(rotor: RotorPerformance, fine_pitch: float | None) -> tuple[float, float]:
+    """Return tip speed ratio and pitch [rad] of the largest power coefficient.
+
+    With a fine pitch it is the largest at that pitch.
+    """
+    ratio = np.linspace(rotor.tip_speed_ratio[0], rotor.tip_speed_ratio[-1], 600)
+    pitch = (
+        np.linspace(rotor.pitch[0], rotor.pitch[-1], 600)
+        if fine_pitch is None
+        else np.array([fine_pitch])
+    )
+    _inside("fine pitch", pitch[0], rotor.pitch, 180 / np.pi, " deg")
+    power = ratio[:, None] * rotor.torque_spline(ratio, pitch)
+    i, j = np.unravel_index(np.argmax(power), power.shape)
+    return float(ratio[i]), float(pitch[j])
+
+
+def _crossing(power: NDArray, pitch: NDArray, first: NDArray, level: float) -> NDArray:
+    """Return the pitch (n) where power (n, p) falls to a level, between first - 1 and first."""
+    rows, before = np.arange(len(first)), np.maximum(first - 1, 0)
+    high, low = power[rows, before], power[rows, first]
+    fraction = np.where(high > low, (high - level) / np.where(high > low, high - low, 1.0), 0.0)
+    return pitch[before] + fraction * (pitch[first] - pitch[before])
+
+
+def _inside(what: str, value: float, grid: NDArray, scale: float, unit: str) -> None:
+    """Raise ValueError for a value outside the range of the table."""
+    if not grid[0] - 1e-9 <= value <= grid[-1] + 1e-9:
+        raise ValueError(
+            f"{what} {value * scale:.4g} lies outside the rotor table ({grid[0] * scale:g} to "
+            f"{grid[-1] * scale:g}{unit})"
+        )
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RotorTable:
+    """Rotor performance coefficients.
+
+    Attributes
+    ----------
+    pitch : (p,) array
+        Blade pitch [rad].
+    tip_speed_ratio : (t,) array
+    wind_speed : (w,) array
+        [m/s]
+    power, thrust, torque : (w, t, p) array
+        Coefficients [-].
+    """
+
+    pitch: np.ndarray
+    tip_speed_ratio: np.ndarray
+    wind_speed: np.ndarray
+    power: np.ndarray
+    thrust: np.ndarray
+    torque: np.ndarray
+    source: str = ""
+
+    __repr__ = brief_repr
+
+    def __post_init__(self):
+        freeze(
+            self,
+            pitch=("p",),
+            tip_speed_ratio=("t",),
+            wind_speed=("w",),
+            power=("w", "t", "p"),
+            thrust=("w", "t", "p"),
+            torque=("w", "t", "p"),
+        )

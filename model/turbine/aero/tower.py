@@ -1,0 +1,128 @@
+"""The tower in the wind: its drag, and its influence on the flow at the blades.
+
+References
+----------
+P. J. Moriarty and A. C. Hansen, AeroDyn theory manual, NREL/TP-500-36881, 2005 (potential flow with
+Bak's correction, and Powles' tower shadow).
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.conventions import freeze
+from model.turbine.structure.kinematics import upright_pose
+from model.turbine.structure.tower import Tower
+from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
+
+_BAK_OFFSET = 0.1  # of the tower radius
+_LARGEST_DEFICIT = 0.5  # of the wind speed in the tower shadow, as in AeroDyn
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TowerDrag:
+    """Diameter [m] and drag coefficient (n,) of a tower at ascending heights (n,) [m]."""
+
+    height: NDArray
+    diameter: NDArray
+    coefficient: NDArray
+
+    def __post_init__(self) -> None:
+        freeze(self, height=("n",), diameter=("n",), coefficient=("n",))
+
+    def at(self, height: NDArray) -> tuple[NDArray, NDArray]:
+        """Return diameter [m] and drag coefficient at heights above still water [m]."""
+        diameter = np.interp(height, self.height, self.diameter)
+        return diameter, np.interp(height, self.height, self.coefficient)
+
+    def areas(self, tower: Tower) -> NDArray:
+        """Return the drag areas (n,) of the elements of a tower [m²]."""
+        step = tower.length / tower.nodes
+        diameter, coefficient = self.at(tower.base_height + step * (np.arange(tower.nodes) + 0.5))
+        return diameter * coefficient * step
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TowerInfluence:
+    """The disturbance of the wind by the tower.
+
+    Attributes
+    ----------
+    potential : {0, 1, 2}
+        No potential flow, that around a cylinder, or that with Bak's correction.
+    shadow : bool
+        Whether the wind has Powles' deficit behind the tower.
+    """
+
+    tower: TowerDrag
+    potential: int = 1
+    shadow: bool = False
+
+    def velocity(self, along: NDArray, across: NDArray, height: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the disturbance along and across the wind, as fractions of the wind speed.
+
+        The points (...) lie at distances [m] from the tower axis and at heights above still water.
+        """
+        diameter, drag = self.tower.at(height)
+        beyond = np.maximum(height - self.tower.height[-1], self.tower.height[0] - height)
+        taper = np.cos(np.pi / 2 * np.clip(2 * beyond / diameter, 0.0, 1 - 1e-6))
+        x, y = 2 * along / (diameter * taper), 2 * across / (diameter * taper)
+        u, v = np.zeros((2, *x.shape))
+        if self.potential:
+            shifted = x + _BAK_OFFSET * (self.potential == 2)
+            square = np.maximum(shifted**2 + y**2, 1.0)
+            source = (self.potential == 2) * drag / (2 * np.pi * square)
+            u += (y**2 - shifted**2) / square**2 + source * shifted
+            v += -2 * shifted * y / square**2 + source * y
+        if self.shadow:
+            width = np.maximum(x**2 + y**2, 1.0) ** 0.25
+            deficit = np.minimum(
+                drag / width * np.cos(np.pi / 2 * y / width) ** 2, _LARGEST_DEFICIT
+            )
+            u -= deficit * ((x > 0) & (np.abs(y) < width))
+        return u, v
+
+
+def cross_flow_drag(
+    factor: NDArray, wind: NDArray, axis: NDArray, variance: float = 0.0
+) -> tuple[NDArray, NDArray]:
+    """Return the drag (..., n, 3) of cylinders [N], and its derivatives (..., n, 3, 3) by the wind.
+
+    Parameters
+    ----------
+    factor : (n,) array
+        Half the air density times the drag area [kg/m].
+    wind : (..., n, 3) array
+        Relative wind [m/s].
+    axis : (..., 3) array
+        Direction of the cylinders.
+    variance : float
+        2 σu² + σv² of the turbulence, which increases the mean drag [m²/s²].
+    """
+    normal = np.eye(3) - axis[..., :, None] * axis[..., None, :]
+    across = wind @ normal
+    speed = np.sqrt((across**2).sum(axis=-1, keepdims=True) + variance + 1e-30)
+    slope = speed[..., None] * normal[..., None, :, :]
+    slope = slope + across[..., :, None] * (across / speed)[..., None, :]
+    return factor[:, None] * speed * across, factor[:, None, None] * slope
+
+
+def with_tower_drag(
+    turbine: TurbineMatrices, structure: TurbineStructure, tower: TowerDrag, air_density: float
+) -> TurbineMatrices:
+    """Return the matrices of a rotor table with the drag of the tower in a uniform wind along x."""
+    pose = upright_pose(structure, dict(zip(turbine.dofs, turbine.point, strict=True)))
+    motion = pose.tower_motion(turbine.dofs)
+    factor = air_density / 2 * tower.areas(structure.tower)
+    wind = np.tile([turbine.wind_speed, 0.0, 0.0], (len(factor), 1))
+    mean, slope = cross_flow_drag(factor, wind, np.array([0.0, 0.0, 1.0]))
+    return replace(
+        turbine,
+        force=turbine.force + np.einsum("nki,nk->i", motion, mean),
+        damping=turbine.damping + np.einsum("nki,nkl,nlj->ij", motion, slope, motion),
+        wind_force=turbine.wind_force + np.einsum("nki,nk->i", motion, slope[..., 0]),
+        tower_drag=float(mean[:, 0].sum()),
+    )

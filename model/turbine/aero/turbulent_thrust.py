@@ -1,0 +1,144 @@
+"""Thrust in turbulence: the effect of the curvature of the thrust curve on its mean and slope.
+
+The linearisation of a turbine belongs to a steady wind. In turbulence every blade section meets a
+Gaussian wind with the standard deviation of a point. The slope that fits best in the mean square is
+E[T(U + u) u] / E[u²] (statistical linearisation), with the thrust curve at the rotor speed and
+blade pitch of the operating point. The wake is in equilibrium with the wind at each section, as in
+quasi-steady blade-element momentum theory.
+
+References
+----------
+J. B. Roberts and P. D. Spanos, Random vibration and statistical linearization, Wiley, 1990.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+import numpy as np
+from numpy.typing import NDArray
+from scipy.interpolate import CubicSpline
+from scipy.optimize import brentq
+
+from model.turbine.aero.performance import RotorPerformance
+from model.turbine.structure.turbine import TurbineMatrices
+
+_NODES, _WEIGHTS = np.polynomial.hermite_e.hermegauss(32)
+_WEIGHTS = _WEIGHTS / _WEIGHTS.sum()
+
+
+@dataclass(frozen=True, kw_only=True)
+class TurbulentThrust:
+    """Thrust in turbulence relative to steady wind.
+
+    Attributes
+    ----------
+    std : float
+        Standard deviation of the wind at a point [m/s].
+    gain : float
+        Slope of the thrust over that in steady wind [-].
+    change : float
+        Of the mean thrust [N].
+    pitch : float
+        Blade pitch at which the table was read [rad].
+    """
+
+    std: float
+    gain: float
+    change: float
+    pitch: float
+
+
+def linearise_thrust(
+    rotor: RotorPerformance, wind_speed: float, rotor_speed: float, thrust: float, std: float
+) -> TurbulentThrust:
+    """Return the gain and the change of the mean of the thrust in turbulence.
+
+    Parameters
+    ----------
+    wind_speed : float
+        [m/s]
+    rotor_speed : float
+        [rad/s]
+    thrust : float
+        In steady wind [N]. It determines the blade pitch at which the table is read.
+    std : float
+        Standard deviation of the wind at a point [m/s].
+
+    Raises
+    ------
+    ValueError
+        If the operating point is outside the table.
+    """
+    pitch = _pitch_of_thrust(rotor, wind_speed, rotor_speed, thrust)
+    speeds = wind_speed + std * _NODES
+    values = _thrust(rotor, np.maximum(speeds, 1e-3), rotor_speed, pitch)
+    mean, slope = float(_WEIGHTS @ values), float(_WEIGHTS @ (values * _NODES)) / std
+    near = 0.01 * wind_speed
+    low, middle, high = _thrust(
+        rotor, wind_speed + near * np.array([-1.0, 0.0, 1.0]), rotor_speed, pitch
+    )
+    return TurbulentThrust(
+        std=std, gain=slope / ((high - low) / (2 * near)), change=mean - float(middle), pitch=pitch
+    )
+
+
+def with_turbulent_thrust(
+    turbine: TurbineMatrices, thrust: TurbulentThrust, hub_row: NDArray
+) -> TurbineMatrices:
+    """Return a turbine with the gain of turbulence in its wind forces and aerodynamic damping.
+
+    The mean force stays that of steady wind.
+
+    Parameters
+    ----------
+    hub_row : (q,) array
+        Translation of the hub downwind per unit of each degree of freedom.
+    """
+    excess = thrust.gain - 1
+    return replace(
+        turbine,
+        damping=turbine.damping + excess * np.outer(turbine.wind_force, hub_row),
+        wind_force=thrust.gain * turbine.wind_force,
+        gradient_force=thrust.gain * turbine.gradient_force,
+    )
+
+
+def _thrust(rotor: RotorPerformance, speeds, rotor_speed: float, pitch: float) -> NDArray:
+    """Return the thrust (k) [N] at wind speeds (k).
+
+    Outside the table's tip speed ratios the coefficient keeps its edge values.
+    """
+    table = rotor.tip_speed_ratio
+    at_pitch = CubicSpline(rotor.pitch, rotor.thrust, axis=1)(pitch)
+    ratio = np.clip(rotor_speed * rotor.radius / speeds, table[0], table[-1])
+    return rotor.pressure_area * speeds**2 * CubicSpline(table, at_pitch)(ratio)
+
+
+def _pitch_of_thrust(
+    rotor: RotorPerformance, wind_speed: float, rotor_speed: float, thrust: float
+) -> float:
+    """Return the blade pitch [rad] towards feather at which the table has a thrust.
+
+    If the table has less thrust, it is the pitch of its largest thrust.
+    """
+    ratio = rotor_speed * rotor.radius / wind_speed
+    if not rotor.tip_speed_ratio[0] <= ratio <= rotor.tip_speed_ratio[-1]:
+        raise ValueError(
+            f"tip speed ratio {ratio:.2f} is outside the rotor table ({rotor.tip_speed_ratio[0]:g} "
+            f"to {rotor.tip_speed_ratio[-1]:g})"
+        )
+
+    coefficient = CubicSpline(rotor.tip_speed_ratio, rotor.thrust)(ratio)
+    over = rotor.pressure_area * wind_speed**2 * coefficient - thrust
+    first = int(np.argmax(over))
+    if over[first] <= 0:
+        return float(rotor.pitch[first])
+    below = np.flatnonzero(over[first:] < 0)
+    if not len(below):
+        raise ValueError(
+            f"the rotor table has no blade pitch with a thrust as small as {thrust / 1e3:.0f} kN "
+            f"at {wind_speed:g} m/s"
+        )
+    last = first + int(below[0])
+    return brentq(CubicSpline(rotor.pitch, over), rotor.pitch[last - 1], rotor.pitch[last])

@@ -1,0 +1,279 @@
+"""Unsteady aerofoil aerodynamics, linearised about a mean angle of attack.
+
+Lift and drag depend on three quantities: the angle of attack, the effective angle of attack that
+lags behind it because of the shed wake, and the trailing-edge separation point. The last two are
+linear filters of the first. Their gains are the describing functions of the static relations, which
+are averages over the range of the oscillation. Pitch rate and leading-edge vortex are omitted.
+
+References
+----------
+R. Damiani and G. Hayman, The unsteady aerodynamics module for FAST 8, NREL/TP-5000-66347, 2019.
+M. H. Hansen, M. Gaunaa and H. A. Madsen, A Beddoes-Leishman type dynamic stall model in state-space
+and indicial formulations, Risø-R-1354, 2004.
+E. Branlard et al., Dynamic inflow and unsteady aerodynamics models for modal and stability analyses
+in OpenFAST, J. Phys.: Conf. Ser. 2265 (2022), 032044, doi:10.1088/1742-6596/2265/3/032044.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.conventions import freeze
+from model.describe import brief_repr
+from model.turbine.aero.blade_element import BladeSections
+
+GONZALEZ, MINNEMA_PIERCE, HGM, HGM_VORTEX, OYE = MODELS = (2, 3, 4, 5, 6)  # AeroDyn's UA_Mod
+TURBULENT_AMPLITUDE = np.radians(3.0)  # the angle of attack varies by 2 to 4 deg in operation
+
+_INTERVALS = 48  # of the range of the oscillation: half a step of the polars at 3 deg
+_MIN_SPEED, _MAX_MACH = 1.0, 0.9  # m/s, -; keep time constants and compressibility factor finite
+_CHORDWISE_OFFSET = 0.2  # lets the chordwise force of separated flow be negative
+# AeroDyn's Beddoes-Leishman models double T_f0 while the flow reattaches. This mean factor is
+# fitted to its driver at 8 and 12 deg; the mean of the two half cycles, 1.5, gives too little lag.
+_REATTACHMENT_FACTOR = 1.8
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class UnsteadyAerofoils:
+    """Unsteady aerofoil model and its constants at the sections of a blade.
+
+    Attributes
+    ----------
+    model : int
+        AeroDyn's UA_Mod: Beddoes-Leishman after González (2) or Minnema and Pierce (3),
+        Hansen-Gaunaa-Madsen (HGM) for the lift (4) or the normal force (5), or Øye (6).
+    active : (n,) bool array
+        The other sections have steady polars.
+    slope : (n,) array
+        Of attached flow: C_lalpha for models 4 and 6, otherwise C_nalpha [1/rad].
+    zero_lift_angle, zero_lift_drag : (n,) array
+        alpha0 [rad] and Cd0 [-].
+    wake_gains, wake_rates : (n, 2) array
+        A1, A2 and b1, b2 of the indicial response 1 - Σ A exp(-b s), with s in semichords.
+    pressure_lag, separation_lag : (n,) array
+        T_p and T_f0 [semichords].
+    filter_cutoff : (n,) array
+        filtCutOff, the reduced frequency of the low-pass filter of models 2 and 3 [-].
+    cutout, cutout_width : (n,) array
+        The polar is steady above this mean angle of attack, and blended over the width below [rad].
+    sound_speed : float
+        [m/s]
+    """
+
+    model: int
+    active: NDArray
+    slope: NDArray
+    zero_lift_angle: NDArray
+    zero_lift_drag: NDArray
+    wake_gains: NDArray
+    wake_rates: NDArray
+    pressure_lag: NDArray
+    separation_lag: NDArray
+    filter_cutoff: NDArray
+    cutout: NDArray
+    cutout_width: NDArray
+    sound_speed: float = 335.0
+
+    __repr__ = brief_repr
+
+    def __post_init__(self) -> None:
+        if self.model not in MODELS:
+            raise ValueError(f"model is {self.model}, expected one of {MODELS}")
+        n = (len(self.active),)
+        freeze(self, slope=n, zero_lift_angle=n, zero_lift_drag=n, cutout=n, cutout_width=n)
+        freeze(self, wake_gains=(*n, 2), wake_rates=(*n, 2))
+        freeze(self, pressure_lag=n, separation_lag=n, filter_cutoff=n)
+        active = np.asarray(self.active, dtype=bool) & (self.slope != 0)
+        active.flags.writeable = False
+        object.__setattr__(self, "active", active)
+
+
+def unsteady_slopes(
+    blade: BladeSections,
+    unsteady: UnsteadyAerofoils,
+    attack: NDArray,
+    speed: NDArray,
+    omega: NDArray,
+    amplitude: float = TURBULENT_AMPLITUDE,
+) -> NDArray:
+    """Return the frequency response of Cl and Cd to the angle of attack, minus its static value.
+
+    Parameters
+    ----------
+    attack, speed : (n,) array
+        Mean angle of attack [rad] and relative speed [m/s] of the sections.
+    omega : (f,) array
+        Of either sign, for oscillations Re{X exp(+iωt)} [rad/s].
+    amplitude : float
+        Of the oscillation over which the slopes are averaged [rad].
+
+    Returns
+    -------
+    (f, n, 2) complex array
+        To be added to the slopes of the polars [1/rad]. It is a rational function of iω with real,
+        stable poles, and zero at ω = 0 and for inactive sections.
+    """
+    speed = np.maximum(speed, _MIN_SPEED)
+    attack = _wrapped(np.asarray(attack, dtype=float))
+    s = 1j * np.asarray(omega)[:, None] * blade.chord / (2 * speed)  # i times the reduced frequency
+    slope = np.where(unsteady.active, unsteady.slope, 1.0)
+    if unsteady.model in (GONZALEZ, MINNEMA_PIERCE):
+        mach = np.minimum(speed / unsteady.sound_speed, _MAX_MACH)
+        effective, separation, added = _beddoes_leishman_filters(unsteady, s, slope, mach)
+        slope = slope / np.sqrt(1 - mach**2)
+    else:
+        effective, separation, added = _hgm_filters(unsteady, s)
+    by_angle, by_separation = _gains(_Sections(blade, unsteady, slope[:, None]), attack, amplitude)
+    response = (
+        (effective - 1)[..., None] * by_angle
+        + (separation - 1)[..., None] * by_separation
+        + added[..., None] * np.stack([np.cos(attack), np.sin(attack)], axis=-1)
+    )
+    below = (unsteady.cutout - np.abs(attack)) / np.maximum(unsteady.cutout_width, 1e-9)
+    weight = unsteady.active * np.sin(np.pi / 2 * np.clip(below, 0, 1)) ** 2
+    return weight[:, None] * response
+
+
+def _wrapped(angle: NDArray) -> NDArray:
+    return (angle + np.pi) % (2 * np.pi) - np.pi
+
+
+def _shed_wake(unsteady: UnsteadyAerofoils, s: NDArray) -> NDArray:
+    """Two-pole approximation of Theodorsen's function."""
+    s = s[..., None]
+    return 1 - np.sum(unsteady.wake_gains * s / (s + unsteady.wake_rates), axis=-1)
+
+
+def _hgm_filters(unsteady: UnsteadyAerofoils, s: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+    """Effective angle, angle that sets the separation point, and added Cn per angle of attack."""
+    separation = 1 / (1 + unsteady.separation_lag * s)
+    if unsteady.model == OYE:
+        return np.ones_like(s), separation, np.zeros_like(s)
+    effective = _shed_wake(unsteady, s)
+    return effective, effective * separation / (1 + unsteady.pressure_lag * s), np.zeros_like(s)
+
+
+def _beddoes_leishman_filters(
+    unsteady: UnsteadyAerofoils, s: NDArray, slope: NDArray, mach: NDArray
+) -> tuple[NDArray, NDArray, NDArray]:
+    """As `_hgm_filters`, from equations 1.7 to 1.36 of Damiani and Hayman.
+
+    These models take the rate of the angle of attack as the pitch rate, also in plunge.
+    """
+    beta = np.sqrt(1 - mach**2)
+    low_pass = unsteady.filter_cutoff / (unsteady.filter_cutoff + s)
+    wake = _shed_wake(unsteady, s / beta**2)
+    effective = wake * low_pass
+    rate = 2 * s * low_pass**2  # q = (dα/dt) c / U, filtered twice
+
+    # Non-circulatory normal force; its time constants in semichords are 2 M times these.
+    initial = slope * mach**2 * beta * np.sum(unsteady.wake_gains * unsteady.wake_rates, axis=-1)
+    plunge, pitch = 0.75 / (1 - mach + initial / 2), 0.75 / (1 - mach + initial)
+    impulsive = 4 * plunge * rate / (1 + 2 * mach * plunge * s)
+    impulsive -= 2 * pitch * s * rate / (1 + 2 * mach * pitch * s)
+
+    pressure = (effective + impulsive * beta / slope) / (1 + unsteady.pressure_lag * s)
+    separation = pressure / (1 + _REATTACHMENT_FACTOR * unsteady.separation_lag * s)
+    if unsteady.model == GONZALEZ:
+        return effective, separation, impulsive + rate * (slope / (2 * beta) + wake - 1)
+    return effective, separation, impulsive
+
+
+@dataclass(frozen=True, eq=False)
+class _Sections:
+    """Static relations of the model. Angles have the shape (n, m), and `slope` has (n, 1)."""
+
+    blade: BladeSections
+    unsteady: UnsteadyAerofoils
+    slope: NDArray
+
+    def polar(self, angle: NDArray) -> tuple[NDArray, NDArray]:
+        """Cl and Cd - Cd0."""
+        grid, angle = self.blade.angle, _wrapped(angle)
+        lift, drag = (
+            np.array([np.interp(a, grid, row) for a, row in zip(angle, table, strict=True)])
+            for table in (self.blade.lift, self.blade.drag)
+        )
+        return lift, drag - self.unsteady.zero_lift_drag[:, None]
+
+    def attached(self, angle: NDArray) -> NDArray:
+        """Cl or Cn of fully attached flow."""
+        return self.slope * (angle - self.unsteady.zero_lift_angle[:, None])
+
+    def static(self, angle: NDArray) -> tuple[NDArray, NDArray]:
+        """The coefficient that the model interpolates (Cl or Cn), and the chordwise one."""
+        lift, drag = self.polar(angle)
+        normal, chordwise = _reflected(lift, drag, angle)
+        return lift if self.unsteady.model in (HGM, OYE) else normal, chordwise
+
+    def suction(self, attack: NDArray, effective: NDArray) -> NDArray:
+        """Chordwise coefficient of fully attached flow."""
+        lever = attack if self.unsteady.model == GONZALEZ else np.tan(effective)
+        return self.attached(effective) * lever
+
+    def separation(self, angle: NDArray) -> NDArray:
+        """Separation points (2, n, m) that give the static normal and chordwise force."""
+        force, chordwise = self.static(angle)
+        root = np.sqrt(np.maximum(_ratio(force, self.attached(angle)), 0))
+        # Kirchhoff's relation has a second branch in deep stall, which is singular and omitted.
+        kirchhoff = 1.5 * root - 0.5 if self.unsteady.model == GONZALEZ else 2 * root - 1
+        recovery = _ratio(chordwise, self.suction(angle, angle)) + _CHORDWISE_OFFSET
+        return (
+            np.stack([kirchhoff.clip(0, 1), np.abs(recovery).clip(0, 1 + _CHORDWISE_OFFSET)]) ** 2
+        )
+
+    def coefficients(self, attack: NDArray, effective: NDArray, points: NDArray) -> NDArray:
+        """Cl and Cd - Cd0, (2, n, m), for given lagged quantities."""
+        model, point = self.unsteady.model, points[0]
+        attached, steady_point = self.attached(effective), self.separation(effective)[0]
+        static, chordwise = self.static(effective)
+        limit = np.zeros_like(static) if model == MINNEMA_PIERCE else static / 2
+        separated = np.divide(
+            static - attached * steady_point, 1 - steady_point, out=limit, where=steady_point < 1
+        )
+        force = point * attached + (1 - point) * separated
+        if model == GONZALEZ:
+            force = attached * ((1 + 2 * np.sqrt(point)) / 3) ** 2
+        if model in (GONZALEZ, MINNEMA_PIERCE):
+            chordwise = self.suction(attack, effective) * (np.sqrt(points[1]) - _CHORDWISE_OFFSET)
+            return np.stack(_reflected(force, chordwise, attack))
+
+        drag = self.polar(effective)[1]
+        if model == OYE:
+            return np.stack([force, drag])
+        form = (np.sqrt(steady_point) - np.sqrt(point)) / 2 - (steady_point - point) / 4
+        lift = force
+        if model == HGM_VORTEX:  # its attached flow follows the polar where that is steeper
+            force = static + (point - steady_point) * (attached - separated)
+            lift = _reflected(force, chordwise, attack)[0]
+        return np.stack([lift, drag * (1 + form) + (attack - effective) * force])
+
+
+def _reflected(first: NDArray, second: NDArray, angle: NDArray) -> tuple[NDArray, NDArray]:
+    """Normal and chordwise (forward) coefficient from lift and drag, and the reverse."""
+    cos, sin = np.cos(angle), np.sin(angle)
+    return first * cos + second * sin, first * sin - second * cos
+
+
+def _ratio(static: NDArray, attached: NDArray) -> NDArray:
+    return np.divide(static, attached, out=np.ones_like(static), where=attached != 0)
+
+
+def _gains(sections: _Sections, attack: NDArray, amplitude: float) -> tuple[NDArray, NDArray]:
+    """Slopes (n, 2) of Cl and Cd through the effective angle and through the separation points.
+
+    The first harmonic of a static relation is its slope averaged with the weight of a semicircle.
+    """
+    edges = np.linspace(-1, 1, _INTERVALS + 1)
+    centres = (edges[1:] + edges[:-1]) / 2
+    weight = np.sqrt(1 - centres**2)
+    weight /= weight.sum() * amplitude * (edges[1] - edges[0])
+    low, middle, high = (attack[:, None] + amplitude * x for x in (edges[:-1], centres, edges[1:]))
+    before, after = sections.separation(low), sections.separation(high)
+    corners = [[sections.coefficients(middle, a, f) for f in (before, after)] for a in (low, high)]
+    by_angle = np.diff(corners, axis=0).mean(axis=(0, 1))
+    by_separation = np.diff(corners, axis=1).mean(axis=(0, 1))
+    return (by_angle @ weight).T, (by_separation @ weight).T

@@ -1,0 +1,251 @@
+"""Cross spectra of the loads due to turbulence, sampled by the rotating blades and the tower.
+
+The wind field is the one that TurbSim generates for OpenFAST: three independent components with the
+spectra and the coherence of IEC 61400-1 at the nodes of a grid, and bilinear interpolation between
+them. A load is a weighted sum over the nodes. Its weights vary with the azimuth, and their harmonic
+of order k moves the spectrum of the wind by k Ω. The sum over B blades keeps the multiples of B.
+
+The loads are represented by a few uncorrelated inputs, from a Cholesky factorisation of their cross
+spectra at each frequency. The first four are the wind inputs of `Excitation`.
+
+References
+----------
+J. R. Connell, The spectrum of wind speed fluctuations encountered by a rotating blade of a wind
+energy conversion system, Solar Energy 29 (1982).
+P. S. Veers, Three-dimensional wind simulation, SAND88-0152, 1988.
+"""
+
+from __future__ import annotations
+
+import numpy as np
+import scipy
+from numpy.typing import NDArray
+
+from model.dynamics.excitation import WIND_INPUTS
+from model.dynamics.motion import real_product
+from model.environment.rotor_wind import band_means
+from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
+from model.environment.wind_grid import WindGrid
+from model.frequencies import band_edges
+from model.turbine.aeroelastic.aerodynamics import AerodynamicLoads
+
+_ORDERS = 6  # multiples of the blade-passing frequency
+_RATES = 18  # at which the coherence is tabulated
+_INCOHERENT = 6.0  # coherence rate times grid spacing at which the nodes are independent
+_RANK_TOLERANCE = 2e-3  # of the standard deviation of a load
+_NEGLECTED = 2e-3  # of the spectrum of any load, after the last input
+_LAG_SHARE = 0.02  # of the spectrum of a load that one sum of `Lag` causes at most
+_CELLS = np.sinh(np.linspace(-9, 9, 181))  # of the distance from a harmonic; 10 % wide far from it
+
+
+class TurbulentLoads:
+    """Rows (p) of blades and tower in a turbulent wind.
+
+    Parameters
+    ----------
+    effective : (p,) array or None
+        The rotor-effective wind speed per unit of the rows of the blades; None for the mean over
+        the disk.
+    needed : (p,) bool array
+        The rows whose spectra the inputs must reproduce.
+    speed_std : float
+        Standard deviation of the rotor speed, which widens the harmonics [rad/s].
+    sums : (a, e, w, 2) array or None
+        `Lag.weights`. Their sums of the flow follow the rows of the blades.
+    """
+
+    def __init__(
+        self,
+        loads: AerodynamicLoads,
+        wind: WindState,
+        grid: WindGrid,
+        effective: NDArray | None,
+        needed: NDArray,
+        speed_std: float = 0.0,
+        sums: NDArray | None = None,
+    ):
+        self.wind = wind
+        self.speed = loads.state.rotor_speed
+        self.speed_std = speed_std
+        self.grid = grid
+        blades = loads.state.kinematics.structure.rotor.blades
+        locked = loads.state.kinematics.locked
+        self.orders = blades * np.arange(1 if locked else _ORDERS + 1)
+        position, on_blades = _blade_weights(loads, effective, needed, sums)
+        on_tower = (loads.tower_sensitivity @ loads.air.wind.axes) * needed[:, None]
+        (self.blades, on_blades), (self.tower, on_tower) = map(_principal, (on_blades, on_tower))
+        pose = loads.state.pose
+        rank = on_blades.shape[1]
+        azimuth = 2 * np.pi * np.arange(len(position)) / len(position)
+        plane = loads.air.wind.axes[:, 1:]
+        at_blades, at_tower = (
+            grid.weights((points - pose.apex[0]).reshape(-1, 3) @ plane)
+            for points in (position, loads.tower_points(pose)[0])
+        )
+        weights = np.zeros(
+            (len(self.orders), grid.size, rank + on_tower.shape[1], 3), dtype=complex
+        )
+        for k, order in enumerate(self.orders):
+            turned = at_blades.multiply(np.exp(-1j * order * azimuth).repeat(position.shape[1]))
+            weights[k, :, :rank] = (turned @ on_blades.reshape(-1, 3 * rank)).reshape(-1, rank, 3)
+        weights[0, :, rank:] = (at_tower @ on_tower.reshape(len(on_tower), -1)).reshape(
+            grid.size, -1, 3
+        )
+        self.rates, self.table = _coherent_sums(wind, grid, weights)
+        others = WIND_INPUTS, len(self.blades) - len(self.tower) - WIND_INPUTS
+        self.rows = np.hstack([self.blades, np.pad(self.tower, [others, (0, 0)])])
+        self.pivots = self._pivots(
+            np.pad(np.ones(WIND_INPUTS + len(needed)), (0, others[1]), constant_values=_LAG_SHARE)
+        )
+
+    def cross_spectra(self, omega: NDArray, rows: NDArray | None = None) -> NDArray:
+        """Return the one-sided cross spectra (n, d, d) of the principal loads, as band means.
+
+        With combinations (k, d) of these loads, the spectra (n, k, d) of those with the loads.
+        """
+        weights = np.zeros((len(omega), 2, *self.table.shape[1:4]))
+        weights[:, 0, 0] = np.moveaxis(band_means(self._densities, omega), -1, 0)
+        if len(self.orders) > 1:
+            # Each harmonic moves the spectrum up and down; the varying rotor speed widens it.
+            cells = 0.1 * coherence_rate(self.wind, 0.0) * self.wind.mean_speed * _CELLS
+            centre = (cells[1:] + cells[:-1]) / 2
+            width = np.diff(cells)
+            edges = band_edges(omega)
+            variance = np.moveaxis(self._densities(centre) * width, -1, 0)
+            for k, order in enumerate(self.orders[1:], start=1):
+                spread = np.hypot(order * self.speed_std, 0.6 * width)
+                for side, sign in enumerate((1, -1)):
+                    distance = edges[:, None] - centre - sign * order * self.speed
+                    density = np.diff(scipy.special.ndtr(distance / spread), axis=0).T / np.diff(
+                        edges
+                    )
+                    weights[:, side, k] = np.tensordot(density.T, variance, 1)
+        table = self.table if rows is None else rows.astype(np.float32) @ self.table
+        real, imag = table.reshape(2, weights[0, 0].size, -1)
+        above, below = weights.reshape(len(omega), 2, -1).swapaxes(0, 1)
+        out = np.empty((len(omega), real.shape[1]), dtype=complex)
+        out.real = _single(above + below) @ real
+        out.imag = _single(above - below) @ imag
+        return out.reshape(len(omega), *table.shape[-2:])
+
+    def _densities(self, offset: NDArray) -> NDArray:
+        """Return the spectra (3, r, n) of the components, shared between the tabulated rates."""
+        spectra = np.vstack([wind_spectrum(self.wind, offset), side_spectra(self.wind, offset)])
+        spectra *= self.grid.attenuation(offset)
+        rate = coherence_rate(self.wind, offset)
+        known = np.log(self.rates)
+        shares = np.array([np.interp(np.log(rate), known, unit) for unit in np.eye(len(known))])
+        # The sums fall with a power of the rate between 0 and 2; the first is taken out.
+        return spectra[:, None] * shares * self.rates[:, None] / np.clip(rate, *self.rates[[0, -1]])
+
+    def _pivots(self, importance: NDArray) -> list[int]:
+        """Choose the rows that define the inputs, until these explain the spectra of all rows."""
+        omega = coherence_rate(self.wind, 0.0) * self.wind.mean_speed * np.geomspace(0.1, 300, 9)
+        spectra = real_product(self.rows, self.cross_spectra(omega))
+        left = np.einsum("nid,id->ni", spectra.real, self.rows)
+        whole = np.maximum(left, 1e-300)
+        pivots = []
+        factor = np.zeros((*left.shape, self.rows.shape[1]), dtype=complex)
+        for k in range(self.rows.shape[1]):
+            rest = importance * (left / whole).mean(axis=0)
+            if k >= WIND_INPUTS and rest.max() < _NEGLECTED:
+                break
+            pivots.append(i := k if k < WIND_INPUTS else int(rest.round(6).argmax()))
+            explained = factor[..., :k] @ factor[:, i, :k, None].conj()
+            column = spectra[:, i].conj() @ self.rows.T - explained[..., 0]
+            factor[..., k] = column / np.sqrt(np.maximum(column[:, [i]].real, 1e-9 * whole[:, [i]]))
+            left = left - np.abs(factor[..., k]) ** 2
+        return pivots
+
+    def inputs(self, omega: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+        """Return the spectra (k, n) of uncorrelated inputs, and two sets of rows per unit of each.
+
+        The first rows (n, p + w, k) are those of the blades without lags and the sums of the flow.
+        The second rows (n, p, k) are those of the tower.
+        """
+        chosen = self.rows[self.pivots]
+        loads = self.cross_spectra(omega, chosen).conj()  # (n, k, d), one input after the other
+        # Gram-Schmidt: each input is what remains of its row after the inputs before it.
+        whole = np.einsum("kd,nkd->kn", chosen, loads.real)
+        spectra = np.zeros_like(whole)
+        for k, row in enumerate(chosen):
+            covariance = (loads[:, :k] @ row).conj() * spectra[:k].T
+            rest = loads[:, k] - (covariance[:, None] @ loads[:, :k])[:, 0]
+            variance = rest.real @ row
+            spectra[k] = variance * (variance > 1e-9 * whole[k])
+            loads[:, k] = rest * (1 / np.where(spectra[k] > 0, spectra[k], np.inf))[:, None]
+        of_blades, of_tower = np.split(loads.swapaxes(1, 2), [self.blades.shape[1]], axis=1)
+        blades = real_product(self.blades[WIND_INPUTS:], of_blades)
+        return spectra, blades, real_product(self.tower, of_tower)
+
+
+def _blade_weights(
+    loads: AerodynamicLoads, effective: NDArray | None, needed: NDArray, sums: NDArray | None
+) -> tuple[NDArray, NDArray]:
+    """Return the refined positions (a, e, 3), and the weights (a e, 4 + p + w, 3) of the wind.
+
+    The wind inputs come first. All but the rotor-effective wind speed are least-squares fits of
+    their pattern to the wind over the disk.
+    """
+    elements = loads.elements
+    axes = loads.air.wind.axes
+    uniform = np.broadcast_to(np.eye(3)[:, None, None], (3, *elements.relative.shape[1:]))
+    by_skew = loads.loads_of(loads.flow_change(uniform) * [0.0, 0.0, 0.0, 1.0]).T
+    local = loads.sensitivity[..., :2] @ elements.axes[0] + by_skew / loads.flow.shape[1]
+    position = loads.refined(elements.points.position[0])
+    rows = loads.refined(local @ axes) / len(position)
+    blade = loads.air.aerodynamics.blade
+    patterns = loads.wind_patterns(position) @ axes
+    fits = patterns * (blade.radius * blade.length)[:, None]
+    fits /= (fits * patterns).sum(axis=(1, 2, 3), keepdims=True)
+    if effective is not None:
+        fits[0] = effective @ rows
+    parts = [np.moveaxis(fits, 0, 2), rows * needed[:, None]]
+    if sums is not None:
+        parts.append(loads.refined(sums @ elements.axes[0] @ axes) / len(position))
+    weights = np.concatenate(parts, axis=2)
+    return position, weights.reshape(-1, *weights.shape[2:])
+
+
+def _principal(weights: NDArray) -> tuple[NDArray, NDArray]:
+    """Return a basis (p, d) and the weights (n, d, 3) in it that approximate weights (n, p, 3)."""
+    flat = weights.swapaxes(0, 1).reshape(weights.shape[1], -1)
+    products = flat @ flat.T
+    size = np.sqrt(np.diag(products))
+    inverse = (size > 0) / np.maximum(size, 1e-300)
+    values, vectors = np.linalg.eigh(inverse[:, None] * products * inverse)
+    vectors = vectors[:, values > _RANK_TOLERANCE**2]
+    return size[:, None] * vectors, (vectors.T * inverse) @ weights
+
+
+def _single(values: NDArray) -> NDArray:
+    """Return values in single precision, without tiny ones, whose products would be slow."""
+    size = np.abs(values)
+    return np.where(size > 1e-14 * size.max(), values, 0.0).astype(np.float32, order="C")
+
+
+def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[NDArray, NDArray]:
+    """Return coherence rates (r,) [1/m] and W C Wᴴ for weights W (k, n, d, 3).
+
+    The result (2, k, 3, r, d, d) holds the real and the imaginary part.
+    """
+    used = np.flatnonzero(weights.any(axis=(0, 2, 3)))
+    distance = scipy.spatial.distance.cdist(grid.nodes[used], grid.nodes[used])
+    lowest = float(coherence_rate(wind, 0.0))
+    rates = np.geomspace(lowest, max(_INCOHERENT / min(grid.spacing), 2 * lowest), _RATES)
+    unique, index = np.unique(distance, return_inverse=True)
+    decay = np.exp(-np.outer(rates * (wind.averaging == "rotor"), unique))
+    coherence = _single(decay).take(index.reshape(distance.shape), axis=1)
+    table = np.zeros((2, len(weights), 3, _RATES, *[weights.shape[2]] * 2), dtype=np.float32)
+    for k, harmonic in enumerate(weights[:, used].transpose(0, 3, 2, 1)):
+        d = np.flatnonzero(harmonic.any(axis=(0, 2))).max(initial=0) + 1  # the tower has order 0
+        for real, imag, component in zip(*table[:, k, ..., :d, :d], harmonic[:, :d], strict=True):
+            a = _single(component.real)
+            b = _single(component.imag)
+            smoothed = a @ coherence
+            real += smoothed @ a.T
+            if b.any():
+                real += b @ coherence @ b.T
+                mixed = smoothed @ b.T
+                imag += mixed.swapaxes(1, 2) - mixed
+    return rates, table

@@ -1,0 +1,217 @@
+"""The steady operating schedule of a rotor, and a controller that follows it.
+
+The controller is the baseline controller of the NREL 5 MW turbine without its filter and its rate
+limits: a static torque curve, and PI control of the blade pitch with scheduled gains.
+
+References
+----------
+J. M. Jonkman, NREL/TP-500-41958, 2007, section 3.3 (gain-scheduled PI control).
+T. J. Larsen and T. D. Hanson, A method to avoid negative damped low frequent tower vibrations for a
+floating, pitch controlled wind turbine, J. Phys. Conf. Ser. 75 (2007).
+N. J. Abbas et al., A reference open-source controller for fixed and floating offshore wind
+turbines, Wind Energy Science 7 (2022) (floating feedback).
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+
+from model.turbine.aero.performance import (
+    RotorDerivatives,
+    RotorPerformance,
+    best_point,
+    mean_loads,
+    operating_schedule,
+    rotor_derivatives,
+)
+from model.turbine.control.controller import (
+    PASS,
+    MotionFeedback,
+    PitchControl,
+    RotorController,
+    TorqueControl,
+)
+
+TORQUE_LAWS = {"optimal": 2, "constant_power": -1, "constant_torque": 0}
+"""Powers of the rotor speed to which the generator torque is proportional above rated wind."""
+_SLIP = 0.05  # of the speed, over which the torque rises at the minimum and at the rated speed
+_SWITCH_PITCH = np.radians(1.0)  # above the fine pitch, from which the torque law applies
+# The torque hardly changes with the pitch near its maximum, so its gains would have no bound.
+_FIRST_GAINS = np.radians(2.0)
+
+
+@dataclass(frozen=True, kw_only=True)
+class RotorSchedule:
+    """Steady operating schedule of a rotor, with the targets of its `controller`.
+
+    Attributes
+    ----------
+    rated_power, rated_speed, minimum_speed, fine_pitch
+        As in `operating_schedule`.
+    torque_law : str
+        One of `TORQUE_LAWS`, above rated wind.
+    loop_frequency, loop_damping : float
+        Natural frequency [rad/s] and damping ratio of the speed loop.
+    platform_feedback : float
+        Blade pitch to feather per downwind velocity of the hub along the shaft [rad per m/s].
+        Positive values add damping.
+    """
+
+    rated_power: float
+    rated_speed: float
+    minimum_speed: float = 0.0
+    fine_pitch: float | None = None
+    torque_law: str = "constant_power"
+    loop_frequency: float = 0.2
+    loop_damping: float = 0.7
+    platform_feedback: float = 0.0
+
+    def point(self, rotor: RotorPerformance, wind_speed: float) -> RotorDerivatives:
+        """Return the operating point at a wind speed [m/s]; raise ValueError outside the table."""
+        steady = operating_schedule(
+            rotor,
+            wind_speed,
+            rated_power=self.rated_power,
+            rated_speed=self.rated_speed,
+            minimum_speed=self.minimum_speed,
+            fine_pitch=self.fine_pitch,
+        )
+        return rotor_derivatives(rotor, wind_speed, steady.rotor_speed.item(), steady.pitch.item())
+
+    def controller(
+        self, rotor: RotorPerformance, inertia: float, efficiency: float = 1.0
+    ) -> RotorController:
+        """Return a controller whose speed loop has the wanted poles on a fixed foundation.
+
+        Parameters
+        ----------
+        inertia : float
+            Of rotor and generator on the low-speed shaft [kg m²].
+        efficiency : float
+            Of the gearbox. The generator has no losses.
+
+        Raises
+        ------
+        ValueError
+            The fine pitch lies outside the table, or no blade pitch in it holds the rated power.
+        """
+        ratio, fine = best_point(rotor, self.fine_pitch)
+        gain = np.array([self.platform_feedback])
+        feedback = MotionFeedback(rotational=False, wind=np.zeros(1), gain=gain, filter=PASS)
+        return RotorController(
+            speed_filter=PASS,
+            pitch=self._pitch_control(rotor, inertia, fine),
+            held_pitch=fine,
+            torque=self._torque_curve(
+                rotor_derivatives(rotor, rotor.radius, ratio, fine), efficiency
+            ),
+            feedback=(feedback,) if self.platform_feedback else (),
+        )
+
+    def _torque_curve(self, best: RotorDerivatives, efficiency: float) -> TorqueControl:
+        """Return the curve that holds the tip-speed ratio of an operating point."""
+        rated = efficiency * self.rated_power / self.rated_speed
+        gain = efficiency * best.torque / best.rotor_speed**2
+        last = (1 - _SLIP) * self.rated_speed
+        below = np.linspace(min(self.minimum_speed, last), last, 40)
+        above = np.linspace(0.99, 1.5, 52)
+        order = TORQUE_LAWS[self.torque_law]
+        torque = np.r_[0.0, np.minimum(gain * below**2, rated), rated * above ** max(order, 0)]
+        return TorqueControl(
+            mode="curve",
+            rated_speed=self.rated_speed,
+            minimum_speed=self.minimum_speed,
+            rated_torque=rated,
+            highest=2 * rated,
+            transition=rated,
+            optimal_gain=gain,
+            switch_pitch=np.pi
+            if order > 0
+            else _SWITCH_PITCH,  # the curve itself is the optimal law
+            constant_power=order < 0,
+            rated_power=efficiency * self.rated_power,
+            efficiency=1.0,
+            curve_speed=np.r_[(1 - _SLIP) * below[0], below, self.rated_speed * above],
+            curve_torque=torque,
+        )
+
+    def _pitch_control(self, rotor: RotorPerformance, inertia: float, fine: float) -> PitchControl:
+        """Return gains at each blade pitch of the table at which the rated power can be held."""
+        torque = self.rated_power / self.rated_speed
+        slope = TORQUE_LAWS[self.torque_law] * torque / self.rated_speed
+        ratios = np.linspace(rotor.tip_speed_ratio[-1], rotor.tip_speed_ratio[0], 400)
+        winds = self.rated_speed * rotor.radius / ratios
+        schedule = []
+        for pitch in rotor.pitch[rotor.pitch >= fine + _FIRST_GAINS]:
+            torques = mean_loads(rotor, winds, self.rated_speed, pitch, 0.0)[1]
+            if torques.max() > torque:
+                wind = np.interp(torque, np.maximum.accumulate(torques), winds)
+                point = rotor_derivatives(rotor, wind, self.rated_speed, pitch)
+                if point.torque_pitch < 0:
+                    poles = self.loop_frequency, self.loop_damping
+                    schedule.append((pitch, *pitch_gains(point, inertia, *poles, slope=slope)))
+        if not schedule:
+            raise ValueError(f"no blade pitch of the table holds {self.rated_power / 1e6:g} MW")
+        angles, proportional, integral = np.transpose(schedule)
+        return PitchControl(
+            speed=self.rated_speed,
+            schedule=angles,
+            proportional=-proportional,  # as in ROSCO, they multiply the deficit of the speed
+            integral=-integral,
+            lowest=fine,
+            highest=rotor.pitch[-1],
+            fine=fine,
+            rate=np.inf,
+            minimum_wind=np.zeros(0),
+            minimum_pitch=np.zeros(0),
+        )
+
+
+def pitch_gains(
+    rotor: RotorDerivatives,
+    inertia: float,
+    frequency: float,
+    damping_ratio: float,
+    *,
+    slope: float = 0.0,
+) -> tuple[float, float]:
+    """Return the gains that give the rotor speed a natural frequency and damping ratio.
+
+    The platform is taken as fixed.
+
+    Parameters
+    ----------
+    inertia : float
+        Of rotor and generator on the low-speed shaft [kg m²].
+    frequency : float
+        [rad/s]
+    damping_ratio : float
+        [-]
+    slope : float
+        Of the generator torque [N m per rad/s].
+
+    Returns
+    -------
+    proportional, integral : float
+        [rad per rad/s], [rad per rad]
+
+    Raises
+    ------
+    ValueError
+        If pitch does not reduce the torque.
+
+    References
+    ----------
+    J. M. Jonkman, NREL/TP-500-41958, 2007, equations 3-8 to 3-12.
+    """
+    if rotor.torque_pitch >= 0:
+        raise ValueError(
+            f"torque does not fall with pitch (dQ/dtheta = {rotor.torque_pitch:.4g} N m/rad): "
+            "pitch control works above rated wind"
+        )
+    power = -rotor.torque_pitch
+    return (
+        2 * damping_ratio * frequency * inertia + rotor.torque_speed - slope
+    ) / power, frequency**2 * inertia / power

@@ -1,0 +1,192 @@
+"""Rotor and controller in continuous time, linearised in a steady wind.
+
+Both are finite differences of the time step that the simulation uses.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.blocks import Block, connect, numbered, reachable
+from model.frequencies import cached_by_grid
+from model.turbine.control import time_step as ts
+from model.turbine.control.response import ROTOR_SIGNALS
+from model.turbine.control.simulation import OUTPUTS, ControlledRotor, RotorStep, steady_state
+
+SIGNALS = dict(zip(ROTOR_SIGNALS, ("rad/s", "rad", "N m", "W", "N"), strict=True))
+SENSORS = {"relative_wind": "m/s", "nacelle_velocity": "m/s", "nacelle_pitch_rate": "rad/s"}
+CONTROLS = {"blade_pitch": "rad", "generator_torque": "N m"}
+
+_SETTLING_STEP = 0.1  # s at full scale, of the simulation that finds the steady state
+# Relative change of the states in a linearisation. It exceeds the remaining transient, so that it
+# averages the slopes at the optimal tip-speed ratio, which is a kink in the estimator's table.
+_PERTURBATION = 1e-4
+_QUANTILES = np.array([-1.28, -0.52, 0.0, 0.52, 1.28])  # of five equally probable Gaussian classes
+_WAKE = {"wake_intermediate": "m/s", "wake_induced_velocity": "m/s"}
+_STORED = [ts.PITCH, ts.TORQUE, ts.POWER, ts.SHIFT]  # results of the last step, without dynamics
+_NAMED = {
+    ts.PITCH_INTEGRAL: ("pitch_integrator", "rad"),
+    ts.TORQUE_INTEGRAL: ("torque_integrator", "N m"),
+    ts.LOW_INTEGRAL: ("minimum_speed_integrator", "N m"),
+    ts.ESTIMATED_SPEED: ("estimated_rotor_speed", "rad/s"),
+    ts.ESTIMATED_TURBULENCE: ("estimated_turbulence", "m/s"),
+    ts.ESTIMATED_MEAN: ("estimated_mean_wind", "m/s"),
+}
+
+
+@dataclass(frozen=True, eq=False)
+class TangentRotor:
+    """Small deviations of a rotor from its steady operation.
+
+    Attributes
+    ----------
+    steady : (5,) array
+        The `SIGNALS`. Torques are those of the high-speed shaft.
+    plant : Block
+        From the relative wind and the `CONTROLS` to rotor speed, power and thrust.
+    controller : Block
+        From rotor speed and `SENSORS` to the `CONTROLS`, with filters, estimator and actuator.
+    """
+
+    steady: NDArray
+    plant: Block
+    controller: Block
+
+    def scaled(self, wind: float, thrust: float) -> TangentRotor:
+        """Return the rotor with factors on the relative wind and on the thrust."""
+
+        def with_factors(block: Block) -> Block:
+            inputs = np.array([wind if name == "relative_wind" else 1.0 for name in block.inputs])
+            outputs = np.array([[thrust if n == "rotor_thrust" else 1.0] for n in block.outputs])
+            return replace(
+                block, b=block.b * inputs, c=outputs * block.c, d=outputs * block.d * inputs
+            )
+
+        steady = self.steady * [thrust if name == "rotor_thrust" else 1.0 for name in SIGNALS]
+        return TangentRotor(steady, with_factors(self.plant), with_factors(self.controller))
+
+    def loop(self, *, closed: bool) -> Block:
+        """Return the `SIGNALS` per `SENSORS` and `CONTROLS`, which add to the controller's."""
+        return connect([self.plant, self.controller][: 1 + closed], SENSORS | CONTROLS, SIGNALS)
+
+
+def tangent_rotor(rotor: ControlledRotor, wind: float) -> TangentRotor:
+    """Linearise a rotor and its controller at a wind speed [m/s]."""
+    state, outputs = steady_state(rotor, wind, _SETTLING_STEP * rotor.time_scale)
+    step = RotorStep(rotor, rotor.control_step * rotor.time_scale)
+    steady = outputs[: len(SIGNALS), 0] / [1, 1, rotor.gear_ratio, 1, 1]
+    return TangentRotor(steady, _plant(step, state, wind), _controller(step, state, wind))
+
+
+@dataclass(frozen=True, eq=False)
+class MeanController:
+    """The frequency response of the linearised controller, averaged over the wind speed.
+
+    Attributes
+    ----------
+    wind_factor : float
+        On the relative wind; see `RotorInWind`.
+    """
+
+    controllers: tuple[Block, ...]
+    weights: NDArray
+    wind_factor: float = 1.0
+
+    @classmethod
+    def about(
+        cls, rotor: ControlledRotor, wind: float, std: float, factor: float
+    ) -> MeanController:
+        """Return that for a Gaussian wind speed with a mean and a standard deviation [m/s]."""
+        nodes = _QUANTILES if std else np.zeros(1)
+        winds = np.maximum(wind + std * nodes, 0.5 * wind)
+        states = steady_state(rotor, winds, _SETTLING_STEP * rotor.time_scale)[0]
+        step = RotorStep(rotor, rotor.control_step * rotor.time_scale)
+        blocks = (_controller(step, x[:, None], u) for x, u in zip(states.T, winds, strict=True))
+        return cls(tuple(blocks), np.full(len(winds), 1 / len(winds)), factor)
+
+    @cached_by_grid
+    def __call__(self, omega: NDArray) -> NDArray:
+        """Return the `CONTROLS` (n, 2, 4) per unit of rotor speed and `SENSORS`."""
+        gains = np.tensordot(self.weights, [block(omega) for block in self.controllers], 1)
+        return gains * [1.0, self.wind_factor, 1.0, 1.0]
+
+
+def _jacobian(function: Callable[[NDArray], NDArray], point: NDArray, size: NDArray) -> NDArray:
+    """Return central differences of a function of columns, for variables of given sizes."""
+    change = np.diag(size * _PERTURBATION)
+    above, below = np.hsplit(function(point[:, None] + np.hstack([change, -change])), 2)
+    return (above - below) / (2 * np.diag(change))
+
+
+def _plant(step: RotorStep, steady: NDArray, wind: float) -> Block:
+    wake = [step.wake.row, step.wake.row + 1] if step.wake.row else []
+    rows = [ts.SPEED, *wake, ts.PITCH, ts.TORQUE]
+
+    def rates_and_outputs(values: NDArray) -> NDArray:
+        state = steady.repeat(values.shape[1], axis=1)
+        inputs = np.outer([1, 0, 0], values[-1])
+        state[rows] = values[:-1]
+        if wake:  # the stored induced velocity is the present one, so nothing is extrapolated
+            state[-1] = step(state, *inputs)[0][-1]
+        new, outputs = step(state, *inputs)
+        power = state[ts.SPEED] * state[ts.TORQUE] * step.law.torque.efficiency
+        rates = new[ts.ACCELERATION], (new - state)[wake] / step.step
+        return np.vstack([*rates, state[ts.SPEED], power, outputs[OUTPUTS.index("thrust")]])
+
+    point = np.append(steady[rows, 0], wind)
+    matrix = _jacobian(rates_and_outputs, point, np.append(_sizes(step, steady)[rows], wind))
+    matrix[:, -2] *= step.rotor.gear_ratio
+    states = {"rotor_speed": "rad/s", **(_WAKE if wake else {})}
+    outputs = {name: unit for name, unit in SIGNALS.items() if name not in CONTROLS}
+    return Block.of(matrix, states, CONTROLS | {"relative_wind": "m/s"}, outputs)
+
+
+def _sizes(step: RotorStep, steady: NDArray) -> NDArray:
+    """Return typical magnitudes (s,) of the states, also of those that are zero at rest."""
+    size = np.maximum(np.abs(steady[:, 0]), 0.1)
+    size[ts.TORQUE] = max(size[ts.TORQUE], 1e-3 * step.rotor.inertia)
+    size[ts.ESTIMATED_TURBULENCE] = size[ts.ESTIMATED_MEAN]
+    # A saturated integrator must return to its limit within one step.
+    size[[ts.PITCH_INTEGRAL, ts.TORQUE_INTEGRAL, ts.LOW_INTEGRAL]] *= 1e-3
+    for row, matrix in step.filters:
+        states = slice(row, row + len(matrix) - 1)
+        size[states] = size[states].max(initial=0.0)
+    return size
+
+
+def _controller(step: RotorStep, steady: NDArray, wind: float) -> Block:
+    n = step.size
+
+    def states_and_controls(values: NDArray) -> NDArray:
+        speed, relative, velocity, rate = values[n:]
+        new, _ = step.control_at(values[:n], speed, relative + velocity, velocity, rate)
+        return np.vstack([new, new[ts.PITCH], new[ts.TORQUE] / step.rotor.gear_ratio])
+
+    point = np.append(steady, [steady[ts.SPEED, 0], wind, 0.0, 0.0])
+    size = np.append(_sizes(step, steady), np.ones(4))
+    matrix = _jacobian(states_and_controls, point, size)
+    active = reachable(matrix[:n, :n], matrix[:n, n:].any(axis=1))
+    active &= reachable(matrix[:n, :n].T, matrix[n:, :n].any(axis=0))
+    for k in (k for k in _STORED if active[k]):
+        matrix = matrix + np.outer(matrix[:, k], matrix[k]) / (1 - matrix[k, k])
+    kept = [k for k in range(n) if active[k] and k not in _STORED]
+    states = dict(_NAMED[k] for k in kept if k in _NAMED)
+    states |= numbered("controller_filter", len(kept) - len(states))
+    a = matrix[np.ix_(kept, kept)]
+    b = matrix[kept, n:]
+    c = matrix[n:, kept]
+    d = matrix[n:, n:]
+    inverse = np.linalg.inv(np.eye(len(a)) + a)  # reverses the bilinear transform of the filters
+    return Block(
+        a=2 / step.step * inverse @ (a - np.eye(len(a))),
+        b=2 / step.step * inverse @ b,
+        c=2 * c @ inverse,
+        d=d - c @ inverse @ b,
+        states=states,
+        inputs={"rotor_speed": "rad/s", **SENSORS},
+        outputs=CONTROLS,
+    )

@@ -1,0 +1,121 @@
+"""The accelerations and outputs of a linearisation, per unit of each of their causes."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import Dofs, reindex
+from model.turbine.linearisation.state_space import Linearisation
+from model.turbine.linearisation.turbine import (
+    PITCH_INPUT,
+    TORQUE_INPUT,
+    WIND_INPUT,
+    input_columns,
+    mechanical_dofs,
+    output_index,
+)
+from model.turbine.structure.frame import with_platform
+from model.turbine.structure.tower import TOWER_MODES
+
+INPUTS = (WIND_INPUT, PITCH_INPUT, TORQUE_INPUT)
+WIND, PITCH, TORQUE = -3, -2, -1  # their columns
+SLOWEST_SUPPORT = 0.01  # rad/s; moorings give 0.02 and more
+
+
+@dataclass(frozen=True, eq=False)
+class Derivatives:
+    """A record in the fixed frame, extended to all six platform motions.
+
+    Its q degrees of freedom begin with the r platform motions and tower modes. The c columns of its
+    derivatives are q displacements, q velocities and the `INPUTS`. What the record lacks is zero.
+
+    Attributes
+    ----------
+    rounding : float
+        Relative rounding error of the accelerations as they were written.
+    """
+
+    record: Linearisation
+    wind_speed: float
+    rounding: float = 0.0
+
+    @cached_property
+    def free_dofs(self) -> Dofs:
+        """The degrees of freedom that were linearised."""
+        return mechanical_dofs(self.record)[0]
+
+    @cached_property
+    def dofs(self) -> Dofs:
+        """All q degrees of freedom."""
+        return with_platform(self.free_dofs)
+
+    @cached_property
+    def rigid_dofs(self) -> Dofs:
+        """The r platform motions and tower modes."""
+        return PLATFORM_DOFS + tuple(dof for dof in self.dofs if dof in TOWER_MODES)
+
+    @cached_property
+    def free(self) -> NDArray:
+        """Whether each of the q degrees of freedom was linearised."""
+        return np.isin(self.dofs, self.free_dofs)
+
+    @property
+    def velocities(self) -> slice:
+        """The columns of the velocities."""
+        return slice(len(self.dofs), 2 * len(self.dofs))
+
+    @cached_property
+    def point(self) -> NDArray:
+        """The displacements (q,) at the operating point."""
+        return self.extended(self.record.state_point[mechanical_dofs(self.record)[1]])
+
+    @cached_property
+    def mean_acceleration(self) -> NDArray | None:
+        """The accelerations (q,) at the operating point; None if the record does not give them."""
+        derivative = self.record.state_derivative
+        return None if derivative is None else self.extended(derivative[self._rates])
+
+    @cached_property
+    def accelerations(self) -> NDArray:
+        """The derivatives (q, c) of the accelerations."""
+        rows = self._columns(self.record.A[self._rates], self.record.B[self._rates])
+        return self.extended(rows, 0)
+
+    @property
+    def is_supported(self) -> bool:
+        """Whether water, moorings or springs hold the platform, which otherwise falls freely."""
+        # Wind shear makes the load on a free turbine depend on heave, but less than buoyancy does.
+        surge, _, heave = -np.diag(self.accelerations)[:3]
+        return bool(max(surge, heave / 10) > SLOWEST_SUPPORT**2)
+
+    def extended(self, values: NDArray, *axes: int) -> NDArray:
+        """Return values of the `free_dofs` over all `dofs`, by default along the last axis."""
+        return reindex(values, self.free_dofs, self.dofs, *axes)
+
+    def input_point(self, column: int) -> float | None:
+        """Return the operating point of `WIND`, `PITCH` or `TORQUE`; None without this input."""
+        columns = input_columns(self.record, INPUTS[column])
+        return float(self.record.input_point[columns[0]]) if columns else None
+
+    def output(self, channel: str) -> tuple[float, NDArray]:
+        """Return the mean and the derivatives (c,) of an output in its unit; NaN without it."""
+        index = output_index(self.record, channel)
+        if index is None:
+            return np.nan, np.full(self.accelerations.shape[1], np.nan)
+        derivatives = self._columns(self.record.C[[index]], self.record.D[[index]])
+        return self.record.output_point[index], derivatives[0]
+
+    @cached_property
+    def _rates(self) -> list[int]:
+        return mechanical_dofs(self.record)[2]
+
+    def _columns(self, by_state: NDArray, by_input: NDArray) -> NDArray:
+        _, positions, rates = mechanical_dofs(self.record)
+        inputs = [by_input[:, input_columns(self.record, name)[:1]].sum(axis=1) for name in INPUTS]
+        by_motion = [self.extended(by_state[:, states]) for states in (positions, rates)]
+        return np.column_stack([*by_motion, *inputs])

@@ -1,0 +1,127 @@
+"""A turbine structure of which only the geometry and the mass matrix are known."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+
+import numpy as np
+from numpy.typing import NDArray
+from scipy.optimize import lsq_linear
+
+from model.conventions import PLATFORM_DOFS, rigid_mass
+from model.dynamics.rigid_body import RigidBody
+from model.turbine.structure.kinematics import upright_pose
+from model.turbine.structure.tower import TOWER_MODES, Tower
+from model.turbine.structure.turbine import Rotor, TurbineStructure
+
+MASSLESS = RigidBody(mass=0.0, centre=np.zeros(3), inertia=np.zeros((3, 3)))
+_PARABOLA = (1.0, 0.0, 0.0, 0.0, 0.0)  # fills the row of a mode that is no degree of freedom
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TurbineGeometry:
+    """The dimensions [m, rad] that ElastoDyn defines, and its mode shape coefficients (5,)."""
+
+    base_height: float
+    top_height: float
+    tip_radius: float
+    overhang: float
+    shaft_height: float
+    tilt: float
+    cone: float = 0.0
+    blades: int = 3
+    accelerometer: NDArray = field(default_factory=lambda: np.zeros(3))
+    tower_fa1: Sequence[float] = _PARABOLA
+    tower_fa2: Sequence[float] = _PARABOLA
+    tower_ss1: Sequence[float] = _PARABOLA
+    tower_ss2: Sequence[float] = _PARABOLA
+
+    def structure(self, gravity: float) -> TurbineStructure:
+        """Return a massless head on a tower with unit mass and stiffness per length."""
+        ones = np.ones(2)
+        tower = Tower(
+            base_height=self.base_height,
+            top_height=self.top_height,
+            station=np.array([0.0, 1.0]),
+            mass_density=ones,
+            stiffness_fa=ones,
+            stiffness_ss=ones,
+            modes=np.array([getattr(self, mode) for mode in TOWER_MODES]),
+            damping_ratio=np.zeros(4),
+        )
+        shaft = np.array([np.cos(self.tilt), 0.0, np.sin(self.tilt)])
+        rotor = Rotor(
+            blades=self.blades,
+            apex=self.overhang * shaft + [0.0, 0.0, self.shaft_height],
+            tilt=self.tilt,
+            cone=self.cone,
+            hub_mass=0.0,
+            hub_inertia=0.0,
+            hub_offset=0.0,
+            node_radius=np.array([self.tip_radius]),
+            node_mass=np.zeros(1),
+            diameter=2 * self.tip_radius * np.cos(self.cone),
+        )
+        return TurbineStructure(
+            tower=tower,
+            nacelle=MASSLESS,
+            rotor=rotor,
+            platform=MASSLESS,
+            accelerometer=self.accelerometer,
+            gravity=gravity,
+        )
+
+
+def with_equivalent_masses(
+    structure: TurbineStructure, mass: NDArray, modes: Sequence[str], deflection: NDArray
+) -> TurbineStructure:
+    """Fit a linearly tapered tower and a rigid head to a mass matrix by least squares.
+
+    The result tells how the matrix changes with the tower deflection. It is not the actual mass
+    distribution, which the matrix does not determine.
+
+    Parameters
+    ----------
+    mass : (6 + k, 6 + k) array
+        Of the upright turbine, in platform motions and k tower `modes` at a `deflection` (k,) [m].
+    """
+    tower, dofs = structure.tower, (*PLATFORM_DOFS, *modes)
+    pose = upright_pose(structure, dict(zip(modes, deflection, strict=True)))
+    nodes = pose.tower_motion(dofs)
+    top = pose.nacelle_motion(pose.top[0], dofs)
+    x = (pose.kinematics.modes.height - tower.base_height) / tower.length
+    taper = np.einsum("pn,nki,nkj->pij", [1 - x, x], nodes, nodes) * tower.length / tower.nodes
+    head = rigid_body_basis()
+    scale = np.sqrt(np.outer(np.diag(mass), np.diag(mass)))
+    basis = (np.concatenate([taper, top.T @ head @ top]) / scale).reshape(12, -1).T
+    norm = np.linalg.norm(basis, axis=0)
+    positive = np.where(np.arange(12) < 3, 1e-6, -np.inf)
+    fit = lsq_linear(basis / norm, (mass / scale).ravel(), (positive, np.inf), "bvls").x / norm
+    centre = fit[3:6] / fit[2]
+    inertia = (np.tensordot(fit[2:], head, 1) - rigid_mass(fit[2], centre))[3:, 3:]
+    nacelle = RigidBody(mass=fit[2], centre=centre, inertia=inertia)
+    return replace(structure, tower=replace(tower, mass_density=fit[:2]), nacelle=nacelle)
+
+
+def by_symmetry(mass: NDArray, free: NDArray, structure: TurbineStructure) -> NDArray:
+    """Complete the mass matrix (r, r) of an upright turbine in the motions that are not `free`.
+
+    The turbine is taken to be symmetric about its fore-aft plane, with the same inertia in roll as
+    in pitch. In the 5 to 22 MW reference turbines, the yaw inertia is that of the whole mass at a
+    tenth of the rotor radius.
+    """
+    total = mass[0, 0]
+    centre = np.array([-mass[2, 4] * free[2], 0.0, mass[0, 4]]) / total
+    tilt = mass[4, 4] - total * centre @ centre
+    yaw = total * (0.05 * structure.rotor.diameter) ** 2
+    body = rigid_mass(total, centre, np.diag([tilt, tilt, yaw]))
+    return np.where(np.outer(free, free), mass, np.pad(body, (0, len(mass) - 6)))
+
+
+def rigid_body_basis() -> NDArray:
+    """Return the matrices (10, 6, 6) of a unit mass, first moments and second moments."""
+    first = [(rigid_mass(1.0, axis) - rigid_mass(1.0, -axis)) / 2 for axis in np.eye(3)]
+    second, (i, j) = np.zeros((6, 6, 6)), np.triu_indices(3)
+    second[range(6), i + 3, j + 3] = second[range(6), j + 3, i + 3] = 1.0
+    return np.array([rigid_mass(1.0, np.zeros(3)), *first, *second])

@@ -1,0 +1,173 @@
+"""Linearisation records in the model's axes, and their second-order form.
+
+A record holds accelerations, M⁻¹ K and M⁻¹ B. The mass matrix M is given from elsewhere.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.conventions import PLATFORM_DOFS, freeze
+from model.turbine.linearisation.mbc import azimuth_average, quasi_static
+from model.turbine.linearisation.state_space import Linearisation
+
+# The descriptions of inputs in OpenFAST, then in FAST v7
+WIND_INPUT = "(IfW|AD) Extended input: horizontal wind speed|horizontal hub-height wind speed"
+PITCH_INPUT = (
+    "ED Extended input: collective blade-pitch|rotor collective blade pitch"
+    r"|(ED Blade # pitch command|individual pitch of blade #).*\[collective"
+)
+TORQUE_INPUT = "ED Generator torque|electrical generator torque"
+GENERATOR = "generator_azimuth"
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class SecondOrder:
+    """Second-order form M q'' + B q' + C q = F + f u of one linearisation.
+
+    Attributes
+    ----------
+    dofs : tuple of str
+        q degrees of freedom.
+    mass, damping, stiffness : (q, q) array
+    wind_force : (q,) array or None
+        Per m/s of wind, None when the record has no wind input.
+    point : (q,) array
+        Operating point.
+    rotor_speed : float
+        [rad/s]
+    """
+
+    dofs: tuple[str, ...]
+    mass: NDArray
+    damping: NDArray
+    stiffness: NDArray
+    wind_force: NDArray | None
+    point: NDArray
+    rotor_speed: float
+
+    def __post_init__(self) -> None:
+        q = len(self.dofs)
+        freeze(self, mass=(q, q), damping=(q, q), stiffness=(q, q), point=(q,), wind_force=(q,))
+
+
+def in_model_axes(record: Linearisation, euler_angles: bool = False) -> Linearisation:
+    """Return a record with the signs and angles of this model.
+
+    ElastoDyn's and FAST v7's side-to-side tower modes are positive along -y. From OpenFAST 4 on the
+    platform turns by yaw, pitch and roll in this order; before, and here, small rotations are about
+    the fixed axes.
+
+    Parameters
+    ----------
+    euler_angles : bool
+        Whether the file is of OpenFAST 4 or later.
+
+    Returns
+    -------
+    Linearisation
+        The operating point of the states is that of the file but for the signs.
+    """
+    sign = np.array([-1.0 if d.startswith("tower_ss") else 1.0 for d in record.state_dof])
+    change = np.diag(sign)
+    if euler_angles and set(PLATFORM_DOFS[3:]) <= set(record.state_dof):
+        pairs = list(zip(record.state_dof, record.state_rate, strict=True))
+        indices = [[pairs.index((d, rate)) for d in PLATFORM_DOFS[3:]] for rate in (0, 1)]
+        axes = _euler_axes(record.state_point[indices[0]])
+        for rows in indices:
+            change[np.ix_(rows, rows)] = axes
+    if np.array_equal(change, np.eye(len(sign))):
+        return record
+    back, derivative = np.linalg.inv(change), record.state_derivative
+    return replace(
+        record,
+        A=change @ record.A @ back,
+        B=change @ record.B,
+        C=record.C @ back,
+        state_point=sign * record.state_point,
+        state_derivative=None if derivative is None else change @ derivative,
+    )
+
+
+def _euler_axes(angles: NDArray) -> NDArray:
+    """Fixed-axes rotation rates (3, 3) per unit rate of roll, pitch and yaw."""
+    _, pitch, yaw = map(float, angles)
+    cos, sin = math.cos(yaw), math.sin(yaw)
+    roll_axis = (cos * math.cos(pitch), sin * math.cos(pitch), -math.sin(pitch))
+    return np.array([roll_axis, (-sin, cos, 0.0), (0.0, 0.0, 1.0)]).T
+
+
+def mechanical_dofs(record: Linearisation) -> tuple[tuple[str, ...], list[int], list[int]]:
+    """Return the degrees of freedom of a record and the rows of their positions and velocities.
+
+    Raises
+    ------
+    ValueError
+        If there are none, or one lacks its velocity.
+    """
+    pairs = list(zip(record.state_dof, record.state_rate, strict=True))
+    indices = [k for k, (dof, rate) in enumerate(pairs) if dof and not rate]
+    dofs = tuple(record.state_dof[k] for k in indices)
+    missing = [d for d in dofs if (d, 1) not in pairs]
+    if missing or not dofs:
+        raise ValueError(
+            f"{record.source} lacks the velocity state of "
+            f"{missing[0] if missing else 'every degree of freedom'}"
+        )
+    return dofs, indices, [pairs.index((d, 1)) for d in dofs]
+
+
+def fixed_frame(records: Sequence[Linearisation], blades: int = 3) -> Linearisation:
+    """Return the azimuth average of the records of one operating point, without aerodynamic lags.
+
+    Raises
+    ------
+    ValueError
+        The records are of different runs, or multi-blade coordinates cannot be formed.
+    """
+    mean = quasi_static(azimuth_average(records, blades))
+    speed_range = np.ptp([record.rotor_speed for record in records])
+    if not speed_range or mean.state_derivative is None:
+        return mean
+    # Few azimuths give a biased mean of the generator's acceleration, because the tower shadow is
+    # narrow. The speeds of one simulation bound the true mean over the time between them.
+    revolutions = 1 - 1 / len(records)
+    bound = speed_range * abs(mean.rotor_speed) / (2 * np.pi * revolutions)
+    derivative, dofs, rate = mean.state_derivative, np.array(mean.state_dof), mean.state_rate == 1
+    derivative = np.where(rate & (dofs == GENERATOR), derivative.clip(-bound, bound), derivative)
+    # The elastic motions of the rotor have the same bias, and their true mean is zero.
+    elastic = rate & [dof == "drivetrain" or dof.endswith("_collective") for dof in dofs]
+    return replace(mean, state_derivative=np.where(elastic, 0.0, derivative))
+
+
+def second_order(record: Linearisation, mass: NDArray) -> SecondOrder:
+    """Return M, B and K of a `fixed_frame` record with a mass matrix (q, q); see `mean_mass`."""
+    dofs, positions, rates = mechanical_dofs(record)
+    wind = input_columns(record, WIND_INPUT)
+    return SecondOrder(
+        dofs=dofs,
+        mass=mass,
+        damping=-mass @ record.A[np.ix_(rates, rates)],
+        stiffness=-mass @ record.A[np.ix_(rates, positions)],
+        wind_force=mass @ record.B[rates, wind[0]] if wind else None,
+        point=record.state_point[positions],
+        rotor_speed=record.rotor_speed,
+    )
+
+
+def input_columns(record: Linearisation, pattern: str) -> list[int]:
+    """Return the inputs whose description begins with a regular expression."""
+    match = re.compile(pattern).match
+    return [k for k, name in enumerate(record.input_names) if match(name)]
+
+
+def output_index(record: Linearisation, channel: str) -> int | None:
+    """Return the row of an output channel, given as a regular expression; None without it."""
+    match = re.compile(rf"(\w+ )?({channel})\b", re.IGNORECASE).match  # after OpenFAST's module
+    return next((k for k, name in enumerate(record.output_names) if match(name)), None)

@@ -1,0 +1,121 @@
+"""The flexible blade as ElastoDyn describes it: distributed stiffness and polynomial modes.
+
+References
+----------
+J. M. Jonkman, Modeling of the UAE wind turbine for refinement of FAST_AD, NREL/TP-500-34755, 2003,
+section 3.2 (twisted shape functions).
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import cached_property
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+from model.conventions import freeze
+from model.interpolation import interpolate
+from model.turbine.structure.tower import polynomial
+
+BLADE_MODES = ("flap1", "flap2", "edge1")
+MBC_COMPONENTS = ("collective", "cosine", "sine")
+BLADE_DOFS = tuple(f"{mode}_{part}" for mode in BLADE_MODES for part in MBC_COMPONENTS)
+"""A blade at the azimuth ψ has the modal deflection collective + cosine cos ψ + sine sin ψ."""
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class BladeModes:
+    """The `BLADE_MODES` at n points of a blade, in axes that pitch with it.
+
+    Attributes
+    ----------
+    shape, slope : (n, 2, 3) array
+        Deflection [-] and its slope [1/m], out of the rotor plane and in it at zero pitch.
+    shortening : (n, 3, 3) array
+        Integral of the product of slopes up to the point, by which the axis shortens [1/m].
+    """
+
+    shape: NDArray
+    slope: NDArray
+    shortening: NDArray
+
+    @classmethod
+    def rigid(cls, count: int) -> BladeModes:
+        """Return modes that do not move any of `count` points."""
+        shape = np.zeros((count, 2, 3))
+        return cls(shape=shape, slope=shape, shortening=np.zeros((count, 3, 3)))
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Blade:
+    """Stiffness and mode shapes of a blade of n equal elements. `Rotor` has its mass.
+
+    Attributes
+    ----------
+    root_radius, length : float
+        Distance of the root from the rotor apex, and flexible length [m].
+    twist : (n,) array
+        Structural twist at the midpoints of the elements [rad].
+    stiffness_flap, stiffness_edge : (n,) array
+        Bending stiffness there [N m²].
+    modes : (3, 5) array
+        Coefficients of x² ... x⁶ in the order of `BLADE_MODES`.
+    damping_ratio, stiffness_tuner : (3,) array
+        Of the modes of the blade at rest without its tip mass [-].
+    known : tuple of str
+        The `BLADE_MODES` that have data. The others cannot be free, and their values are arbitrary.
+    """
+
+    root_radius: float
+    length: float
+    twist: NDArray
+    stiffness_flap: NDArray
+    stiffness_edge: NDArray
+    modes: NDArray
+    damping_ratio: NDArray
+    stiffness_tuner: NDArray = field(default_factory=lambda: np.ones(3))
+    known: tuple[str, ...] = BLADE_MODES
+
+    def __post_init__(self) -> None:
+        freeze(self, twist=("n",), stiffness_flap=("n",), stiffness_edge=("n",), modes=(3, 5))
+        freeze(self, damping_ratio=(3,), stiffness_tuner=(3,))
+
+    @cached_property
+    def _curvature(self) -> NDArray:
+        count = len(self.twist)
+        return polynomial(self.modes, (np.arange(count) + 0.5) / count, 2) / self.length**2
+
+    def modes_at(self, radius: ArrayLike) -> BladeModes:
+        """Return the twisted modes at distances (p,) from the apex, linear between the nodes."""
+        count = len(self.twist)
+        step, along, across = self.length / count, np.cos(self.twist), np.sin(self.twist)
+        flap, edge = np.stack([along, -across], axis=1), np.stack([across, along], axis=1)
+        curvature = np.stack([flap, flap, edge], axis=2) * self._curvature[:, None]
+
+        def integral(values: NDArray) -> NDArray:  # at the root, the midpoints and the tip
+            total = np.cumsum(values * step, axis=0)
+            return np.concatenate([0 * total[:1], total - values * step / 2, total[-1:]])
+
+        slope = integral(curvature)
+        nodes = self.root_radius + step * np.r_[0.0, np.arange(count) + 0.5, count]
+        products = np.einsum("nij,nik->njk", slope[1:-1], slope[1:-1])
+        return BladeModes(
+            shape=interpolate(radius, nodes, integral(slope[1:-1])),
+            slope=interpolate(radius, nodes, slope),
+            shortening=interpolate(radius, nodes, integral(products)),
+        )
+
+    def elastic_matrices(self, radius: NDArray, mass: NDArray) -> tuple[NDArray, NDArray]:
+        """Return modal stiffness [N/m] and damping [N s/m] (3, 3) for masses (p,) at radii (p,).
+
+        As in ElastoDyn, the damping is the stiffness times 2 ζ / ω of the uncoupled modes.
+        """
+        is_flap = np.array([True, True, False])
+        rigidity = np.where(is_flap, self.stiffness_flap[:, None], self.stiffness_edge[:, None])
+        stiffness = (rigidity * self._curvature).T @ self._curvature * self.length / len(self.twist)
+        tuner = np.sqrt(self.stiffness_tuner)
+        stiffness *= np.equal.outer(is_flap, is_flap) * np.outer(tuner, tuner)
+        shape = polynomial(self.modes, (radius - self.root_radius) / self.length)
+        slowness = np.sqrt(mass @ shape**2 / np.diag(stiffness))
+        return stiffness, stiffness * 2 * self.damping_ratio * slowness

@@ -1,0 +1,149 @@
+"""Contributions to the equation of motion as named parts, so that nothing is counted twice."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+from model.conventions import PLATFORM_DOFS, move_matrix
+from model.dynamics.force import ConstantMatrices
+from model.dynamics.rigid_body import RigidBody
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.mooring.system import MooringSystem, mooring_state
+from model.turbine.structure.frame import Frame
+from model.turbine.structure.turbine import TurbineMatrices, platform_matrices
+
+PENALTY_FREQUENCY = 300.0  # rad/s; the compliance changes a mode at 3 Hz by less than 0.2 %
+
+
+def platform_contribution(
+    platform: RigidBody, gravity: float, source: str, angles: ArrayLike = (0.0, 0.0, 0.0)
+) -> ConstantMatrices:
+    """Return the platform body: its mass, and stiffness and force of its weight.
+
+    Parameters
+    ----------
+    gravity : float
+        [m/s²]
+    angles : (3,) array
+        Roll, pitch and yaw about which the body is linearised [rad].
+    """
+    mass, stiffness, force = platform_matrices(platform, gravity, angles)
+    return ConstantMatrices(
+        "platform mass and weight",
+        PLATFORM_DOFS,
+        mass=mass,
+        stiffness=stiffness,
+        force=force,
+        point=np.pad(np.asarray(angles), (3, 0)),
+        source=source,
+    )
+
+
+def hydrostatic_contribution(hydro: HydroCoefficients, source: str) -> ConstantMatrices:
+    """Return the hydrostatic stiffness and the buoyancy force at the centre of buoyancy."""
+    lift = hydro.density * hydro.gravity * (hydro.volume or 0.0)
+    x, y = (0.0, 0.0) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy[:2]
+    force = np.array([0.0, 0.0, lift, y * lift, -x * lift, 0.0])
+    stiffness = (
+        np.zeros((6, 6)) if hydro.hydrostatic_stiffness is None else hydro.hydrostatic_stiffness
+    )
+    return ConstantMatrices(
+        "hydrostatics", PLATFORM_DOFS, stiffness=stiffness, force=force, source=source
+    )
+
+
+def added_mass_contribution(hydro: HydroCoefficients, source: str) -> ConstantMatrices:
+    """Return the infinite-frequency added mass as a constant part."""
+    return ConstantMatrices(
+        "infinite-frequency added mass",
+        PLATFORM_DOFS,
+        mass=infinite_added_mass(hydro),
+        source=source,
+    )
+
+
+def additional_contribution(
+    preload: ArrayLike, stiffness: ArrayLike, damping: ArrayLike, source: str
+) -> ConstantMatrices:
+    """Return HydroDyn's additional linear terms as a contribution.
+
+    Parameters
+    ----------
+    preload : (6,) array
+        Constant force [N] and moment [N m] (AddF0).
+    stiffness, damping : (6, 6) array
+        AddCLin and AddBLin.
+    """
+    return ConstantMatrices(
+        "additional linear terms",
+        PLATFORM_DOFS,
+        damping=damping,
+        stiffness=stiffness,
+        force=preload,
+        source=source,
+    )
+
+
+def mooring_contribution(
+    mooring: MooringSystem, offset: ArrayLike, source: str
+) -> ConstantMatrices:
+    """Return the moorings, linearised about a platform offset.
+
+    Parameters
+    ----------
+    offset : (6,) array
+        Platform position [m, rad].
+    """
+    state = mooring_state(mooring, np.asarray(offset, dtype=float))
+    return ConstantMatrices(
+        "moorings",
+        PLATFORM_DOFS,
+        stiffness=state.stiffness,
+        force=state.force,
+        point=offset,
+        source=source,
+    )
+
+
+def turbine_contribution(turbine: TurbineMatrices) -> ConstantMatrices:
+    """Return the matrices of the turbine as a contribution."""
+    return ConstantMatrices(
+        name="turbine on its tower",
+        source=turbine.source,
+        dofs=turbine.dofs,
+        mass=turbine.mass,
+        damping=turbine.damping,
+        stiffness=turbine.stiffness,
+        force=turbine.force,
+        point=turbine.point,
+    )
+
+
+def constrained_dofs(free: Sequence[str], point: NDArray, offset: NDArray) -> tuple[str, ...]:
+    """Return the locked motions that are not zero at the origin, and so cannot be eliminated.
+
+    The motions other than `free` are held at the values `offset` (6,) at a `point` (3,).
+    """
+    if not free:  # a floater that is held altogether still needs equations for its loads
+        return PLATFORM_DOFS
+    locked = ~np.isin(PLATFORM_DOFS, free)
+    moves = Frame(tuple(point)).motion(PLATFORM_DOFS)[:, ~locked | (offset != 0)].any(axis=1)
+    return tuple(PLATFORM_DOFS[k] for k in np.flatnonzero(locked & moves))
+
+
+def constraint_contribution(
+    dofs: Sequence[str], point: NDArray, offset: NDArray, mass: NDArray
+) -> ConstantMatrices:
+    """Return penalty springs for `constrained_dofs`, scaled with the rigid-body mass (6, 6)."""
+    inertia = np.diag(np.diag(move_matrix(mass, point)) * np.isin(PLATFORM_DOFS, dofs))
+    springs = ConstantMatrices(
+        "locked platform motions",
+        PLATFORM_DOFS,
+        stiffness=PENALTY_FREQUENCY**2 * inertia,
+        point=offset,
+    )
+    return replace(springs, source="penalty springs", **Frame(tuple(point)).equations(springs))

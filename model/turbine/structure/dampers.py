@@ -1,0 +1,111 @@
+"""Tuned mass dampers as degrees of freedom of their own."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+import numpy as np
+
+from model.conventions import PLATFORM_DOFS, freeze
+from model.dynamics.force import ConstantMatrices
+from model.turbine.structure.frame import Frame
+from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS
+from model.turbine.structure.matrices import nacelle_motion, tower_motion
+from model.turbine.structure.turbine import TurbineStructure
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Damper:
+    """A tuned mass damper. The mass of the part that carries it must include the damper at rest.
+
+    Attributes
+    ----------
+    part : {"platform", "tower", "nacelle"}
+    position : (3,) array
+        From the origin, the tower base or the tower top [m].
+    axis : (k, 3) array
+        Directions in which the mass moves.
+    free_mass, stiffness, damping : (k,) array
+        Along each axis [kg], [N/m], [N s/m].
+    """
+
+    name: str
+    part: str
+    position: np.ndarray
+    axis: np.ndarray
+    free_mass: np.ndarray
+    stiffness: np.ndarray
+    damping: np.ndarray
+
+    def __post_init__(self) -> None:
+        freeze(
+            self, position=(3,), axis=("k", 3), free_mass=("k",), stiffness=("k",), damping=("k",)
+        )
+        if self.part not in ("platform", "tower", "nacelle"):
+            raise ValueError(f"part is {self.part!r}, expected platform, tower or nacelle")
+
+
+class DamperTerms(NamedTuple):
+    """The terms of a moving damper, which loads the tower sections up to `height` [m]."""
+
+    matrices: ConstantMatrices
+    height: float
+
+
+def damper_contributions(
+    dampers: Sequence[Damper], structure: TurbineStructure, heading: float = 0.0
+) -> list[DamperTerms]:
+    """Return the terms that moving dampers add to a structure in which they are fixed.
+
+    The new degrees of freedom `damper1_x`, `damper1_y`, ... are displacements along the axes.
+    `heading` [rad] is that of the turbine's frame.
+    """
+    origin = {"platform": -np.inf, "tower": structure.tower.base_height, "nacelle": np.inf}
+    return [
+        DamperTerms(
+            _contribution(damper, number, structure, structure.frame(heading)),
+            origin[damper.part] + damper.position[2],
+        )
+        for number, damper in enumerate(dampers, start=1)
+        if len(damper.axis)
+    ]
+
+
+def _contribution(
+    damper: Damper, number: int, structure: TurbineStructure, frame: Frame
+) -> ConstantMatrices:
+    motion, gravity = _attachment_motion(damper, structure, frame), structure.gravity
+    rigid, free = len(RIGID_ROTOR_DOFS), len(damper.axis)
+    names = tuple(f"damper{number}_{'xyz'[int(np.argmax(axis))]}" for axis in damper.axis)
+    mass, damping, stiffness = np.zeros((3, rigid + free, rigid + free))
+    weight = damper.free_mass * gravity
+    for k, axis in enumerate(damper.axis):
+        i = rigid + k
+        mass[i, i], damping[i, i] = damper.free_mass[k], damper.damping[k]
+        mass[i, :rigid] = mass[:rigid, i] = damper.free_mass[k] * axis @ motion[:3]
+        stiffness[i, i] = damper.stiffness[k]
+        # a mass displaced along its axis sinks when its support turns
+        sinking = axis[1] * motion[3] - axis[0] * motion[4]
+        stiffness[i, :rigid] = stiffness[:rigid, i] = weight[k] * sinking
+    return ConstantMatrices(
+        name=f"damper {damper.name}",
+        source="structural control",
+        dofs=RIGID_ROTOR_DOFS + names,
+        mass=mass,
+        damping=damping,
+        stiffness=stiffness,
+        force=np.zeros(rigid + free),
+        point=np.zeros(rigid + free),
+    )
+
+
+def _attachment_motion(damper: Damper, structure: TurbineStructure, frame: Frame) -> np.ndarray:
+    """Return translation and rotation (6, 10) of a damper support, in the axes of its part."""
+    if damper.part == "nacelle":
+        return nacelle_motion(structure, frame, RIGID_ROTOR_DOFS, damper.position)
+    if damper.part == "platform":
+        return Frame(tuple(damper.position)).motion(PLATFORM_DOFS, RIGID_ROTOR_DOFS)
+    base = np.add(frame.position, [0.0, 0.0, structure.tower.base_height])
+    return tower_motion(structure.tower, frame, RIGID_ROTOR_DOFS, base + damper.position)

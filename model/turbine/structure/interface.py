@@ -1,0 +1,196 @@
+"""What the rest of the model knows of a turbine, whether it has blade elements or only matrices."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Self
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.describe import brief_repr
+from model.dynamics.excitation import Excitation, input_spectra
+from model.environment.sea import SeaState
+from model.environment.wind import WindState
+from model.environment.wind_grid import WindGrid
+from model.turbine.structure.channels import TurbineChannels, matrix_loads
+from model.turbine.structure.frame import with_platform
+from model.turbine.structure.loads import LinearLoads
+from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
+
+
+class LinearTurbine(ABC):
+    """A turbine that is linearised on its floater. The defaults are those of constant matrices.
+
+    Its rows (q + c) are the equations of its q degrees of freedom, then its c channels.
+
+    Attributes
+    ----------
+    condensed : bool
+        Whether the equations may hold the flexibility of modes that are no degrees of freedom.
+    idling : bool
+        Whether the rotor turns freely without a generator torque.
+    turbulence : WindState or None
+        That whose variation over the rotor the `excitation` resolves.
+    speed_std : float
+        Standard deviation of the rotor speed [rad/s].
+    """
+
+    condensed = True
+    idling: bool = False
+    turbulence: WindState | None = None
+    speed_std: float = 0.0
+
+    @property
+    @abstractmethod
+    def matrices(self) -> TurbineMatrices:
+        """The constant part of the equations, in the platform's frame."""
+
+    @property
+    @abstractmethod
+    def structure(self) -> TurbineStructure:
+        """The structural data, with the yaw angle of the nacelle."""
+
+    @property
+    @abstractmethod
+    def channels(self) -> TurbineChannels:
+        """The c channels."""
+
+    @property
+    @abstractmethod
+    def loads(self) -> LinearLoads:
+        """The constant part (q + c, q) of all rows."""
+
+    @property
+    @abstractmethod
+    def wind_loads(self) -> NDArray:
+        """Rows (q + c, 4) per unit of the wind inputs, without lags and at constant signals."""
+
+    @property
+    def heel(self) -> NDArray:
+        """Roll, pitch and yaw (3,) of the platform about which it is linearised [rad]."""
+        return np.zeros(3)
+
+    @property
+    def has_lag(self) -> bool:
+        """Whether `lag` and `wind_lag` differ from zero."""
+        return False
+
+    @property
+    def rotates(self) -> bool:
+        """Whether the rotor is averaged over the azimuth, and has `periodic` loads besides."""
+        return False
+
+    @property
+    def loads_blades(self) -> bool:
+        """Whether the loads follow from the wind at each point of the blades, with its shear."""
+        return False
+
+    @property
+    def stalls(self) -> bool:
+        """Whether the blades of a parked or idling rotor stand in the wind."""
+        return False
+
+    @property
+    def may_stop(self) -> bool:
+        """Whether the torque of an idling rotor changes its sign with the azimuth."""
+        return False
+
+    @property
+    def lull_induction(self) -> float:
+        """Axial induction of an operating rotor in the lulls of the wind; zero if it is unknown."""
+        return 0.0
+
+    @property
+    def least_damped_blade(self) -> tuple[float, float] | None:
+        """Azimuth [rad] and damping ratio of the stalled blade that the azimuth average hides."""
+        return None
+
+    @property
+    def dofs(self) -> tuple[str, ...]:
+        """The q degrees of freedom."""
+        return self.matrices.dofs
+
+    @property
+    def wind_forces(self) -> NDArray:
+        """The rows (q, 4) of the degrees of freedom in `wind_loads`."""
+        return self.matrices.wind_inputs.T
+
+    @property
+    def periodic(self) -> tuple[NDArray, NDArray]:
+        """Orders (k,) and complex amplitudes (k, q + c) of the loads, by the azimuth of blade 1."""
+        return np.zeros(0, int), np.zeros((0, len(self.wind_loads)), complex)
+
+    def lag(self, omega: NDArray) -> NDArray:
+        """Return the rows (n, q + c, q) per unit motion that `loads` lacks, at omega [rad/s]."""
+        return np.zeros((len(omega), *self.loads.mass.shape), complex)
+
+    def wind_lag(self, omega: NDArray) -> NDArray:
+        """Return the rows (n, q + c, 4) that `wind_loads` lacks, at omega [rad/s]."""
+        return np.zeros((len(omega), *self.wind_loads.shape), complex)
+
+    @property
+    def by_pitch(self) -> NDArray:
+        """Rows (q + c,) per radian of blade pitch, if the matrices have that among `controls`."""
+        assert self.matrices.controls is not None
+        force = self.matrices.controls.force
+        return np.append(force, self.channels.transfer @ force[:6])
+
+    def excitation(
+        self,
+        omega: NDArray,
+        seas: Sequence[SeaState],
+        wind: WindState | None,
+        headings: Sequence[float] | None = None,
+    ) -> Excitation:
+        """Return the `input_spectra` of seas and of the turbine's wind at omega (n,) [rad/s]."""
+        return input_spectra(omega, seas, wind, headings=headings, rotor=self.matrices.sampling)
+
+    def in_turbulence(self, wind: WindState, grid: WindGrid) -> Self:
+        """Return the turbine with the same linearisation in another turbulent wind."""
+        return self
+
+
+@dataclass(frozen=True, eq=False)
+class MatrixTurbine(LinearTurbine):
+    """Mounted matrices. Their channels need a structure; see `matrix_loads` for the attributes."""
+
+    turbine: TurbineMatrices
+    known_structure: TurbineStructure | None = None
+    sections: Sequence[float] = ()
+    tower: bool = True
+
+    __repr__ = brief_repr
+
+    @cached_property
+    def matrices(self) -> TurbineMatrices:
+        """The given matrices with all six platform motions."""
+        return self.turbine.with_dofs(with_platform(self.turbine.dofs))
+
+    @property
+    def structure(self) -> TurbineStructure:
+        """The structure, which must be known."""
+        assert self.known_structure is not None
+        return self.known_structure
+
+    @cached_property
+    def _rows(self) -> tuple[TurbineChannels, LinearLoads, NDArray]:
+        return matrix_loads(self.matrices, self.structure, self.sections, tower=self.tower)
+
+    @property
+    def channels(self) -> TurbineChannels:
+        """Nacelle accelerations and the loads in the tower."""
+        return self._rows[0]
+
+    @property
+    def loads(self) -> LinearLoads:
+        """The matrices, then the channels (q + c, q)."""
+        return self._rows[1]
+
+    @property
+    def wind_loads(self) -> NDArray:
+        """Rows (q + c, 4) per unit of the wind inputs."""
+        return self._rows[2]

@@ -1,0 +1,210 @@
+"""Inertial, gravitational and elastic loads of the rotating structure, linearised.
+
+With the coordinates x and the azimuth ψ = Ω t, a point at r(x, ψ) has the acceleration
+J x'' + 2 Ω J_ψ x' + Ω² r_ψψ to first order, where J = ∂r/∂x. Mass, gyroscopic, centrifugal and
+gravitational terms are the virtual work of these accelerations and of gravity. The stiffness is a
+central difference of `Pose`, and derivatives by the azimuth are spectral.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.conventions import attitude_rate, point_motion, rotation, rotation_rate
+from model.turbine.structure.kinematics import (
+    ACCELERATIONS,
+    BLADES,
+    COORDINATES,
+    DRIVETRAIN,
+    GENERATOR,
+    PITCH,
+    THRUST_ROW,
+    TORQUE_ROW,
+    TOWER,
+    YAW,
+    YAW_BEARING,
+    Kinematics,
+    Pose,
+)
+from model.turbine.structure.matrices import mass_matrix
+
+_STEP = 1e-4  # m or rad; truncation and rounding errors are both about 1e-8
+# The derivative of collective + cosine cos ψ + sine sin ψ by the azimuth ψ, in the same three parts
+_BY_AZIMUTH = np.array([[0.0, 0.0, 0.0], [0.0, 0.0, 1.0], [0.0, -1.0, 0.0]])
+
+
+@dataclass(frozen=True, eq=False)
+class MeanState:
+    """The state about which the turbine is linearised, with its neighbours for differences.
+
+    Attributes
+    ----------
+    coordinates : (23,) array
+        See `COORDINATES`.
+    rotor_speed : float
+        [rad/s]
+    """
+
+    kinematics: Kinematics
+    coordinates: NDArray
+    rotor_speed: float = 0.0
+
+    @cached_property
+    def columns(self) -> list[int]:
+        """Indices of the c coordinates that can vary."""
+        varying = (*COORDINATES[:6], *self.kinematics.dofs, *COORDINATES[GENERATOR:])
+        return [k for k, name in enumerate(COORDINATES) if name in varying]
+
+    @cached_property
+    def velocities(self) -> NDArray:
+        """The motion per unit rate of each coordinate, as a sum (c, p) of virtual displacements."""
+        kinematics = self.kinematics
+        position = self.coordinates
+        velocities = np.eye(len(COORDINATES), len(kinematics.rows))
+        velocities[PITCH] = 0.0  # the inertia loads of the pitching blade are neglected
+        velocities[3:6, 3:6] = attitude_rate(position[3:6]).T
+        # Multi-blade coordinates stay fixed in space, so a blade that turns changes its deflection.
+        bending = np.kron(np.eye(3), _BY_AZIMUTH) @ position[BLADES]
+        velocities[[DRIVETRAIN, GENERATOR], BLADES] = bending
+        # The rotations of the tower top do not commute, which the rows of the modes neglect.
+        slope = kinematics.tower_points[2][kinematics.structure.tower.nodes + 1]
+        angle = slope @ position[TOWER]
+        twist = rotation(angle).T @ (rotation_rate(angle) - np.eye(3)) @ slope
+        velocities[TOWER, YAW_BEARING[3:]] = twist.T
+        return velocities[self.columns]
+
+    @cached_property
+    def pose(self) -> Pose:
+        """The mean pose, with b = 1."""
+        return Pose(self.kinematics, self.coordinates[None])
+
+    @cached_property
+    def varied(self) -> Pose:
+        """The poses (b = 2 c) with one coordinate increased, then with one decreased."""
+        steps = _STEP * np.eye(len(COORDINATES))[self.columns]
+        return Pose(self.kinematics, self.coordinates + np.vstack([steps, -steps]))
+
+    def slope(self, values: NDArray) -> NDArray:
+        """Return the derivatives (c, ...) of values (2 c, ...) in the `varied` poses."""
+        return (values[: len(self.columns)] - values[len(self.columns) :]) / (2 * _STEP)
+
+    def widened(self, slopes: NDArray) -> NDArray:
+        """Return derivatives (c, ...) as (..., 23), zero for the coordinates that are locked."""
+        out = np.zeros((*slopes.shape[1:], len(COORDINATES)))
+        out[..., self.columns] = np.moveaxis(slopes, 0, -1)
+        return out
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class LinearLoads:
+    """The p rows f - K δx - B x' - M x'' of c coordinates x, in SI units.
+
+    Attributes
+    ----------
+    force : (p,) array
+    mass, damping, stiffness : (p, c) array
+    """
+
+    force: NDArray
+    mass: NDArray
+    damping: NDArray
+    stiffness: NDArray
+
+    def __add__(self, other: LinearLoads) -> LinearLoads:
+        return LinearLoads(**{k: value + getattr(other, k) for k, value in vars(self).items()})
+
+    def combined(self, rows: NDArray) -> LinearLoads:
+        """Return linear combinations (r, p) of the rows."""
+        return LinearLoads(**{key: rows @ value for key, value in vars(self).items()})
+
+
+def structural_loads(state: MeanState) -> LinearLoads:
+    """Return all loads of the structure without air. The acceleration rows are those of the IMU."""
+    kinematics = state.kinematics
+    elastic, viscous = _springs(kinematics, state.rotor_speed)
+    loads = LinearLoads(
+        force=_steady_loads(state, state.pose)[0] - elastic @ state.coordinates,
+        mass=_mass(state),
+        damping=viscous + _gyroscopic(state),
+        stiffness=elastic - state.widened(state.slope(_steady_loads(state, state.varied))),
+    )
+    aerodynamic = np.isin(kinematics.rows, (THRUST_ROW, TORQUE_ROW))
+    return loads.combined(np.diag(~aerodynamic))
+
+
+def blade_weight(state: MeanState, pose: Pose) -> NDArray:
+    """Return the rows (b, a, p) of the weight and the centrifugal forces of the blades."""
+    kinematics = state.kinematics
+    rotor = state.kinematics.structure.rotor
+    points = pose.blade
+    acceleration = np.zeros_like(points.position)
+    if state.rotor_speed:
+        acceleration += state.rotor_speed**2 * kinematics.by_azimuth(
+            kinematics.by_azimuth(points.position)
+        )
+    acceleration[..., 2] += kinematics.structure.gravity
+    return points.loads(-rotor.node_mass[:, None] * acceleration)
+
+
+def _steady_loads(state: MeanState, pose: Pose) -> NDArray:
+    """Return the rows (b, p) of the weight of all parts and of the centrifugal forces."""
+    structure = state.kinematics.structure
+    gravity = np.array([[0.0, 0.0, -structure.gravity]])
+    nacelle = pose.on_nacelle(structure.nacelle.centre)
+    return (
+        blade_weight(state, pose).mean(axis=1)
+        + pose.nacelle_loads(pose.hub, structure.rotor.hub_mass * gravity)
+        + pose.nacelle_loads(nacelle, structure.nacelle.mass * gravity)
+        + pose.tower_loads(state.kinematics.modes.mass[:, None] * gravity)
+    )
+
+
+def _mass(state: MeanState) -> NDArray:
+    """Return the inertia loads (p, 23), with the accelerations of the IMU in their rows."""
+    kinematics = state.kinematics
+    pose = state.pose
+    mass = mass_matrix(pose, state.velocities)
+    sensor = pose.on_nacelle(kinematics.structure.accelerometer)[0]
+    motion = point_motion(sensor) @ (state.velocities @ pose.nacelle_rows[0]).T
+    mass[np.isin(kinematics.rows, ACCELERATIONS)] = -pose.shaft[0].T @ motion
+    return state.widened(mass.T)
+
+
+def _gyroscopic(state: MeanState) -> NDArray:
+    """Return the damping (p, 23) by Coriolis forces, and by the spin of hub and generator."""
+    kinematics = state.kinematics
+    pose = state.pose
+    rotor = kinematics.structure.rotor
+    drivetrain = kinematics.structure.drivetrain
+    blade = pose.blade
+    coriolis = 2 * rotor.node_mass[:, None] * kinematics.by_azimuth(blade.motion(state.velocities))
+    inertia = rotor.hub_inertia + drivetrain.gear_ratio * drivetrain.generator_inertia
+    turn = pose.nacelle_rows[0, :, 3:]
+    spinning = np.cross(state.velocities @ turn, inertia * pose.shaft[0, :, 0]) @ turn.T
+    return state.rotor_speed * state.widened(blade.loads(coriolis).mean(axis=1) + spinning)
+
+
+def _springs(kinematics: Kinematics, rotor_speed: float) -> tuple[NDArray, NDArray]:
+    """Return the elastic stiffness and the structural damping (p, 23)."""
+    structure = kinematics.structure
+    rotor = structure.rotor
+    mixing = kinematics.tower_axes[1]
+    stiffness, damping = np.zeros((2, len(kinematics.rows), len(COORDINATES)))
+    stiffness[TOWER, TOWER] = mixing.T @ kinematics.modes.stiffness @ mixing
+    damping[TOWER, TOWER] = mixing.T @ kinematics.modes.damping @ mixing
+    for k, spring in ((YAW, structure.yaw_bearing), (DRIVETRAIN, structure.drivetrain)):
+        stiffness[k, k], damping[k, k] = spring.stiffness, spring.damping
+    if structure.blade is not None:
+        elastic, viscous = structure.blade.elastic_matrices(
+            rotor.node_radius[:-1], rotor.node_mass[:-1]
+        )
+        weights = rotor.blades * np.diag([1.0, 0.5, 0.5])
+        # A steady cyclic deflection is a vibration of the blade, which its damping resists.
+        rate = rotor_speed * _BY_AZIMUTH
+        stiffness[BLADES, BLADES] = np.kron(elastic, weights) + np.kron(viscous, weights @ rate)
+        damping[BLADES, BLADES] = np.kron(viscous, weights)
+    return stiffness, damping

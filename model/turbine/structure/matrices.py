@@ -1,0 +1,277 @@
+"""The mass matrix of the turbine, and the matrices of a turbine at rest with a rigid rotor.
+
+The mass matrix is the sum of m J Jᵀ over all masses, where J holds their virtual displacements in a
+`Pose`. These are ElastoDyn's partial velocities, and the discretisation is ElastoDyn's too.
+
+References
+----------
+J. M. Jonkman, Dynamics modeling and loads analysis of an offshore floating wind turbine,
+NREL/TP-500-41958, 2007, section 2 (Kane's equations).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+from model.conventions import PLATFORM_DOFS, move_force, rigid_mass, rotation, turn_about_z
+from model.dynamics.dofs import platform_rotation, reindex
+from model.dynamics.rigid_body import RigidBody
+from model.turbine.structure.blade import BLADE_DOFS, BLADE_MODES
+from model.turbine.structure.frame import Frame, with_platform
+from model.turbine.structure.kinematics import (
+    BLADES,
+    COORDINATES,
+    GENERATOR,
+    PITCH,
+    TOWER,
+    YAW_BEARING,
+    Pose,
+    upright_pose,
+)
+from model.turbine.structure.tower import TOWER_MODES, Tower, polynomial
+from model.turbine.structure.turbine import Drivetrain, TurbineMatrices, TurbineStructure
+
+
+def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
+    """Return the inertia loads (p, c) in all rows of a pose with b = 1.
+
+    They are given per unit acceleration of c motions, which are sums `velocities` (c, p) of the
+    virtual displacements.
+    """
+    structure = pose.kinematics.structure
+    tower = pose.tower_rows[0]
+    momentum = pose.kinematics.modes.mass[:, None, None] * (velocities @ tower)
+    mass = np.tensordot(tower, momentum, ((0, 2), (0, 2)))
+
+    axes = pose.nacelle[0]
+    twists = pose.nacelle_rows[0]
+    nacelle = structure.nacelle
+    rotor = structure.rotor
+    centre = pose.on_nacelle(nacelle.centre)[0]
+    head = rigid_mass(nacelle.mass, centre, axes @ nacelle.inertia @ axes.T)
+    head += rigid_mass(rotor.hub_mass, pose.hub[0])
+    mass += twists @ head @ (velocities @ twists).T
+
+    blade = pose.blade
+    mass += blade.loads(rotor.node_mass[:, None] * blade.motion(velocities)).mean(axis=1).T
+
+    shaft = pose.shaft[0, :, 0]
+    drivetrain = structure.drivetrain
+    hub = pose.rotor_rows[0, :, 3:] @ shaft
+    generator = twists[:, 3:] @ shaft
+    generator[GENERATOR] = drivetrain.gear_ratio
+    for inertia, spin in ((rotor.hub_inertia, hub), (drivetrain.generator_inertia, generator)):
+        mass += inertia * np.outer(spin, velocities @ spin)
+    return mass
+
+
+def _mass_of(pose: Pose, count: int) -> NDArray:
+    """Return the inertia loads (p, count) of the first virtual displacements."""
+    return mass_matrix(pose, np.eye(count, len(pose.kinematics.rows)))
+
+
+def _without_generator(structure: TurbineStructure) -> TurbineStructure:
+    """Return the structure without the inertia of the generator about its own shaft."""
+    return replace(structure, drivetrain=Drivetrain())
+
+
+def elastodyn_mass(
+    structure: TurbineStructure,
+    dofs: Sequence[str],
+    point: NDArray,
+    azimuth: float = 0.0,
+    pitch: float = 0.0,
+) -> NDArray:
+    """Return the mass matrix (q, q) of the turbine in the DOFs of a linearisation file.
+
+    Such a file holds only the accelerations M⁻¹ K and M⁻¹ B, and each blade has its own DOFs.
+
+    Parameters
+    ----------
+    dofs : (q,) sequence of str
+        Platform motions, tower modes, nacelle_yaw, generator_azimuth, drivetrain, blade1_flap1 and
+        so on.
+    point : (q,) array
+        Their values [m, rad].
+    azimuth, pitch : float
+        Azimuth of blade 1, zero when it points up, and blade pitch [rad].
+
+    Raises
+    ------
+    ValueError
+        A degree of freedom has no model (teeter, furl).
+    """
+    dofs = tuple(dofs)
+    count = structure.rotor.blades
+    blades = tuple(f"blade{k + 1}_{mode}" for mode in BLADE_MODES for k in range(count))
+    shared = tuple(name for name in COORDINATES[:PITCH] if name not in BLADE_DOFS)
+    known = shared if structure.blade is None else shared + blades
+    if unknown := [dof for dof in dofs if dof not in known]:
+        remedy = "lock it, or use files with a mass matrix (MassMatrix lin)"
+        raise ValueError(f"ElastoDyn's input gives no mass for {unknown[0]}; {remedy}")
+
+    # At one azimuth, multi-blade coordinates are only another basis for the modes of the blades.
+    azimuths = azimuth + 2 * np.pi * np.arange(count) / count
+    to_blades = np.column_stack([np.ones(count), np.cos(azimuths), np.sin(azimuths)])
+    basis = reindex(np.eye(PITCH), COORDINATES[:PITCH], dofs)
+    basis[BLADES] = reindex(np.kron(np.eye(3), np.linalg.pinv(to_blades)), blades, dofs)
+    position = dict(zip(COORDINATES, [*basis @ point, pitch], strict=True))
+    mass = _mass_of(upright_pose(_without_generator(structure), position, azimuth), PITCH)[:PITCH]
+    mass[GENERATOR, GENERATOR] += structure.drivetrain.inertia
+    turn = platform_rotation(dofs, rotation(reindex(point, dofs, PLATFORM_DOFS[3:])))
+    return turn @ basis.T @ mass @ basis @ turn.T
+
+
+def rotor_nacelle(structure: TurbineStructure) -> RigidBody:
+    """Return nacelle, hub and rigid blades as one body from the tower top.
+
+    It does not depend on the azimuth for three and more blades.
+    """
+    pose = upright_pose(_without_generator(structure), {})
+    about_top = _mass_of(pose, 6)[YAW_BEARING] @ pose.nacelle_rows[0, YAW_BEARING].T
+    mass = about_top[0, 0]
+    centre = _first_moment(about_top) / mass if mass > 0 else np.zeros(3)
+    return RigidBody(
+        mass=mass, centre=centre, inertia=(about_top - rigid_mass(mass, centre))[3:, 3:]
+    )
+
+
+def _first_moment(mass: NDArray) -> NDArray:
+    """Return the mass times the position of its centre (3,), from a mass matrix (6, 6) or more."""
+    return mass[[1, 2, 0], [5, 3, 4]]
+
+
+def structural_matrices(
+    structure: TurbineStructure,
+    modes: Sequence[str] = ("tower_fa1",),
+    deflection: ArrayLike | None = None,
+) -> TurbineMatrices:
+    """Return mass, structural damping, stiffness and weight of a turbine with a rigid rotor.
+
+    Parameters
+    ----------
+    modes : (k,) sequence of str
+        Tower modes beside the six platform motions.
+    deflection : (k,) array, optional
+        Of the tower, where the matrices hold [m]. The default is the static deflection under its
+        own weight.
+    """
+    if deflection is None:
+        straight = structural_matrices(structure, modes, np.zeros(len(modes)))
+        deflection = np.linalg.solve(straight.stiffness[6:, 6:], straight.force[6:])
+    position = dict(zip(modes, np.asarray(deflection), strict=True))
+    rigid = replace(_without_generator(structure), blade=None)
+    pose = upright_pose(rigid, position)
+    tower = pose.kinematics.modes
+    q = TOWER.stop
+    mass = _mass_of(pose, q)[:q]
+    point = pose.coordinates[0, :q]
+    stiffness = np.pad(tower.stiffness, (6, 0))
+    weight = -structure.gravity * mass[2]  # gravity acts as an acceleration in heave does
+    turbine = TurbineMatrices(
+        dofs=COORDINATES[:q],
+        mass=mass,
+        damping=np.pad(tower.damping, (6, 0)),
+        stiffness=stiffness + structure.gravity * _weight_stiffness(pose, mass),
+        force=weight - stiffness @ point,
+        point=point,
+        wind_force=np.zeros(q),
+        source="structural data of the deck",
+    )
+    return turbine.with_dofs((*PLATFORM_DOFS, *modes))
+
+
+def _weight_stiffness(pose: Pose, mass: NDArray) -> NDArray:
+    """Return the stiffness (10, 10) of the weight per unit of gravity, given the mass matrix.
+
+    It is the second derivative of the height of all masses, which roll, pitch, the rotation of the
+    tower top and the shortening of the bent tower reduce.
+    """
+    tower = pose.kinematics.modes
+    moment = _first_moment(mass)
+    stiffness = np.zeros_like(mass)
+    stiffness[3, 3] = stiffness[4, 4] = -moment[2]
+    stiffness[3:5, 5] = moment[:2]
+    stiffness[3:5, TOWER] = mass[1, TOWER], -mass[0, TOWER]
+    stiffness[TOWER, 3:5] = stiffness[3:5, TOWER].T
+    head_mass = mass[0, 0] - tower.mass.sum()
+    top_height = pose.kinematics.structure.tower.top_height
+    head_moment = moment[2] - tower.mass @ pose.tower[0, :, 2] - head_mass * top_height
+    top_rotation = pose.nacelle_rows[0, TOWER, 3:]
+    shortening = np.tensordot(tower.mass, tower.shortening, 1) + head_mass * tower.top_shortening
+    stiffness[TOWER, TOWER] = -shortening - head_moment * top_rotation @ top_rotation.T
+    return stiffness
+
+
+def tower_top_motion(
+    structure: TurbineStructure, dofs: Sequence[str], position: ArrayLike
+) -> NDArray:
+    """Return translation and rotation (6, q) of a point (3,) [m] from the top of a straight tower.
+
+    Degrees of freedom that are neither platform motions nor tower modes do not move it.
+    """
+    pose = upright_pose(structure, {})
+    return pose.nacelle_motion(pose.top[0] + position, dofs)
+
+
+def nacelle_motion(
+    structure: TurbineStructure, frame: Frame, dofs: Sequence[str], position: ArrayLike
+) -> NDArray:
+    """Return the motion (6, q) of a point (3,) of the nacelle of a mounted turbine.
+
+    The point is measured from the tower top. Point and motion are in the axes of the nacelle.
+    """
+    own = with_platform(dofs)
+    axes = turn_about_z(structure.yaw)
+    motion = tower_top_motion(structure, own, axes[:3, :3] @ position)
+    return axes.T @ motion @ frame.motion(own, dofs)
+
+
+def tower_bending(tower: Tower, frame: Frame, dofs: Sequence[str], heights: ArrayLike) -> NDArray:
+    """Return elastic translations and rotations (n, 6, q) in platform axes at heights (n,) [m]."""
+    x = np.clip((np.asarray(heights, dtype=float) - tower.base_height) / tower.length, 0.0, 1.0)
+    shape = polynomial(tower.modes, x)
+    slope = polynomial(tower.modes, x, 1) / tower.length
+    shape[x == 1] = 1.0  # the coefficients of a file sum to 1 only within their rounding
+    along = frame.axes[:, [int(mode.startswith("tower_ss")) for mode in TOWER_MODES]]
+    about = np.cross([0.0, 0.0, 1.0], along, axis=0)
+    motion = np.concatenate([along * shape[:, None], about * slope[:, None]], axis=1)
+    return reindex(motion, TOWER_MODES, tuple(dofs))
+
+
+def tower_motion(tower: Tower, frame: Frame, dofs: Sequence[str], position: NDArray) -> NDArray:
+    """Return the motion (6, q) of a point (3,) on the tower, both in the platform's frame."""
+    rigid = Frame(tuple(position)).motion(PLATFORM_DOFS, dofs)
+    return rigid + tower_bending(tower, frame, dofs, position[2:])[0]
+
+
+def gradient_forces(structure: TurbineStructure, turbine: TurbineMatrices, arm: float) -> NDArray:
+    """Return the generalised forces of the gradients of the wind over the rotor.
+
+    A blade element at radius r and azimuth psi lies r cos(psi) above the hub. Its thrust makes a
+    tilt moment and, in the same way, a yaw moment. Its tangential force makes a force in the rotor
+    plane, which is half the torque of a unit wind.
+
+    Parameters
+    ----------
+    arm : float
+        Moment of a unit gradient over the thrust of a unit wind [m²].
+
+    Returns
+    -------
+    (2, q) array
+        Per (m/s)/m of the vertical and the lateral gradient.
+    """
+    tilt = structure.rotor.tilt
+    shaft = np.array([np.cos(tilt), 0.0, np.sin(tilt)])
+    across = np.cross(shaft, [[-np.sin(tilt), 0.0, np.cos(tilt)], [0.0, 1.0, 0.0]])
+    load = reindex(turbine.wind_force, turbine.dofs, PLATFORM_DOFS)
+    hub = structure.rotor.apex + [0.0, 0.0, structure.tower.top_height]
+    thrust = load[0] / shaft[0]
+    torque = shaft @ move_force(load, hub)[3:] if "roll" in turbine.dofs else 0.0
+    on_hub = np.hstack([torque / 2 * across, -thrust * arm * across])
+    return on_hub @ tower_top_motion(structure, turbine.dofs, structure.rotor.apex)

@@ -1,0 +1,359 @@
+"""The structural data of a turbine, and its equations as constant matrices."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+from model.conventions import (
+    PLATFORM_DOFS,
+    attitude,
+    attitude_rate,
+    freeze,
+    rigid_mass,
+    weight_stiffness,
+)
+from model.describe import brief_repr
+from model.dynamics.dofs import reindex
+from model.dynamics.rigid_body import RigidBody
+from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
+from model.turbine.structure.blade import BLADE_DOFS, Blade
+from model.turbine.structure.frame import Frame
+from model.turbine.structure.tower import Tower
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Rotor:
+    """Geometry and masses of a rotor.
+
+    Attributes
+    ----------
+    apex : (3,) array
+        From the tower top [m].
+    tilt, cone : float
+        [rad], with the signs of ElastoDyn.
+    hub_mass : float
+        [kg]
+    hub_inertia : float
+        About the shaft [kg m²].
+    hub_offset : float
+        Of the hub mass from the apex [m].
+    node_radius : (b,) array
+        Of the blade nodes from the apex [m].
+    node_mass : (b,) array
+        Tip mass included [kg].
+    diameter : float
+        [m]
+    imbalance : tuple of float
+        Relative excess of each blade's mass moment over the mean; empty for equal blades.
+    """
+
+    blades: int
+    apex: NDArray
+    tilt: float
+    cone: float
+    hub_mass: float
+    hub_inertia: float
+    hub_offset: float
+    node_radius: NDArray
+    node_mass: NDArray
+    diameter: float
+    imbalance: tuple[float, ...] = ()
+
+    def __post_init__(self) -> None:
+        freeze(self, apex=(3,), node_radius=("b",), node_mass=("b",))
+
+
+@dataclass(frozen=True, kw_only=True)
+class Drivetrain:
+    """Shaft, gearbox and generator.
+
+    Attributes
+    ----------
+    generator_inertia : float
+        About the high-speed shaft [kg m²].
+    gear_ratio : float
+        Generator speed over rotor speed.
+    efficiency : float
+        Generator shaft power over rotor shaft power.
+    stiffness, damping : float
+        In torsion, on the low-speed shaft [N m/rad], [N m s/rad].
+    """
+
+    generator_inertia: float = 0.0
+    gear_ratio: float = 1.0
+    efficiency: float = 1.0
+    stiffness: float = 0.0
+    damping: float = 0.0
+
+    @property
+    def torque_ratio(self) -> float:
+        """Torque of the low-speed shaft over the generator torque."""
+        return self.gear_ratio / self.efficiency
+
+    @property
+    def inertia(self) -> float:
+        """Inertia of the generator about the low-speed shaft [kg m²]."""
+        return self.generator_inertia * self.gear_ratio**2
+
+
+@dataclass(frozen=True, kw_only=True)
+class YawBearing:
+    """Stiffness [N m/rad] and damping [N m s/rad] of the yaw drive."""
+
+    stiffness: float = 0.0
+    damping: float = 0.0
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TurbineStructure:
+    """The structural data of a turbine deck.
+
+    Attributes
+    ----------
+    nacelle : RigidBody
+        From the tower top.
+    platform : RigidBody
+        In the platform's frame.
+    accelerometer : (3,) array
+        Of the nacelle, from the tower top [m].
+    gravity : float
+        [m/s²]
+    yaw : float
+        Angle of the nacelle about the tower [rad]. Nacelle, rotor and accelerometer are given in
+        the axes of the nacelle.
+    reference_point : (3,) array
+        Point of the tower axis at which platform motions are reported, in the platform's frame [m].
+    blade : Blade or None
+        None if the blades can only be rigid.
+    """
+
+    tower: Tower
+    nacelle: RigidBody
+    rotor: Rotor
+    platform: RigidBody
+    accelerometer: NDArray
+    gravity: float
+    yaw: float = 0.0
+    reference_point: NDArray = field(default_factory=lambda: np.zeros(3))
+    blade: Blade | None = None
+    drivetrain: Drivetrain = field(default_factory=Drivetrain)
+    yaw_bearing: YawBearing = field(default_factory=YawBearing)
+
+    __repr__ = brief_repr
+
+    def __post_init__(self) -> None:
+        freeze(self, accelerometer=(3,), reference_point=(3,))
+
+    def frame(self, heading: float = 0.0) -> Frame:
+        """Return the turbine's frame in a wind of this direction [rad]."""
+        return Frame((*self.reference_point[:2].tolist(), 0.0), heading)
+
+    @property
+    def hub_height(self) -> float:
+        """Height of the hub above still water [m]."""
+        return self.tower.top_height + float(self.rotor.apex[2])
+
+    @property
+    def rotor_dofs(self) -> tuple[str, ...]:
+        """The elastic degrees of freedom above the tower for which there are data."""
+        springs = {
+            "nacelle_yaw": self.yaw_bearing.stiffness,
+            "drivetrain": self.drivetrain.stiffness,
+        }
+        modes = self.blade.known if self.blade is not None and self.rotor.blades == 3 else ()
+        blades = (dof for dof in BLADE_DOFS if dof.startswith(modes))
+        return (*(dof for dof, stiffness in springs.items() if stiffness > 0), *blades)
+
+    @property
+    def root_radius(self) -> float:
+        """Distance of the blade root from the rotor apex [m]."""
+        if self.blade is not None:
+            return self.blade.root_radius
+        nodes = self.rotor.node_radius  # the midpoints of equal elements, and the tip
+        return float(max(nodes[0] - np.diff(nodes[-2:]).sum(), 0.0))
+
+
+@dataclass(frozen=True, eq=False)
+class PitchInput:
+    """The collective blade pitch as an input: its steady value [rad] and its force (q,) per rad."""
+
+    point: float
+    force: NDArray
+
+    def transformed(self, motion: NDArray) -> PitchInput:
+        """Return the input over r other degrees of freedom, which cause the motions (q, r)."""
+        return PitchInput(self.point, self.force @ motion)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TurbineMatrices:
+    """Tower, nacelle and rotor as matrices.
+
+    Attributes
+    ----------
+    dofs : (q,) tuple of str
+        Names of the degrees of freedom.
+    mass, damping, stiffness : (q, q) array
+    force : (q,) array
+        Of weight and thrust at `point` [N, N m].
+    point : (q,) array
+        Where the matrices hold.
+    wind_force : (q,) array
+        Per m/s of wind over the whole rotor.
+    gradient_force : (2, q) array
+        Per (m/s)/m of the vertical and the lateral gradient of the wind. Of a parked rotor: per m/s
+        of vertical turbulence, and zero.
+    wind_speed : float
+        [m/s]
+    rotor_speed : float
+        [rad/s]
+    sampling : RotorSensitivity or ParkedSensitivity, optional
+        Sensitivity to the wind at each radius of a rotor, or at each point of a parked turbine.
+    frame : Frame
+        The turbine's frame within that of the matrices; see `mounted`. Tower modes rotate with it.
+    tower_drag : float
+        Mean drag of the tower in operation, a part of `force` [N].
+    controls : PitchInput or None
+        None if its effect is unknown, or the blade pitch is a degree of freedom.
+    """
+
+    dofs: tuple[str, ...]
+    mass: NDArray
+    damping: NDArray
+    stiffness: NDArray
+    force: NDArray
+    point: NDArray
+    wind_force: NDArray
+    gradient_force: NDArray = field(default_factory=lambda: np.zeros((2, 0)))
+    wind_speed: float = 0.0
+    rotor_speed: float = 0.0
+    source: str = ""
+    sampling: RotorSensitivity | ParkedSensitivity | None = None
+    frame: Frame = field(default_factory=Frame)
+    tower_drag: float = 0.0
+    controls: PitchInput | None = None
+
+    __repr__ = brief_repr
+
+    def __post_init__(self) -> None:
+        q = len(self.dofs)
+        if self.gradient_force.size == 0:
+            object.__setattr__(self, "gradient_force", np.zeros((2, q)))
+        freeze(
+            self,
+            mass=(q, q),
+            damping=(q, q),
+            stiffness=(q, q),
+            force=(q,),
+            point=(q,),
+            wind_force=(q,),
+            gradient_force=(2, q),
+        )
+
+    def with_dofs(self, dofs: tuple[str, ...]) -> TurbineMatrices:
+        """Return the turbine over other DOFs: new ones have no terms, omitted ones are locked."""
+        motion = reindex(np.eye(len(self.dofs)), self.dofs, dofs)
+        return replace(
+            self,
+            dofs=dofs,
+            mass=reindex(self.mass, self.dofs, dofs, 0, 1),
+            damping=reindex(self.damping, self.dofs, dofs, 0, 1),
+            stiffness=reindex(self.stiffness, self.dofs, dofs, 0, 1),
+            force=reindex(self.force, self.dofs, dofs),
+            point=reindex(self.point, self.dofs, dofs),
+            wind_force=reindex(self.wind_force, self.dofs, dofs),
+            gradient_force=reindex(self.gradient_force, self.dofs, dofs),
+            controls=self.controls and self.controls.transformed(motion),
+        )
+
+    @property
+    def lateral_force(self) -> NDArray:
+        """Force (q,) per m/s of lateral wind, which acts as a sway velocity against it does."""
+        return self.damping @ reindex(self.frame.axes[:, 1], PLATFORM_DOFS[:3], self.dofs)
+
+    @property
+    def wind_inputs(self) -> NDArray:
+        """Forces (4, q) per unit of wind, lateral wind, and vertical and lateral gradient."""
+        return np.vstack([self.wind_force, self.lateral_force, self.gradient_force])
+
+
+def mounted(turbine: TurbineMatrices, frame: Frame) -> TurbineMatrices:
+    """Return a turbine, given in its own frame, in the degrees of freedom of the platform."""
+    motion = frame.motion(turbine.dofs)
+    return replace(
+        turbine,
+        wind_force=turbine.wind_force @ motion,
+        gradient_force=turbine.gradient_force @ motion,
+        controls=turbine.controls and turbine.controls.transformed(motion),
+        frame=frame,
+        **frame.equations(turbine),
+    )
+
+
+def padded(turbine: TurbineMatrices, dofs: Sequence[str], point: ArrayLike) -> TurbineMatrices:
+    """Return a turbine with more degrees of freedom (k), which have no terms in its equations.
+
+    Parameters
+    ----------
+    dofs : (k,) sequence of str
+    point : (k,) array
+        Their values.
+    """
+    extended = turbine.with_dofs((*turbine.dofs, *dofs))
+    return replace(extended, point=np.append(turbine.point, point))
+
+
+def platform_matrices(
+    platform: RigidBody, gravity: float, angles: ArrayLike = (0.0, 0.0, 0.0)
+) -> tuple[NDArray, NDArray, NDArray]:
+    """Return mass (6, 6), weight stiffness (6, 6) and weight (6,) at roll, pitch and yaw [rad]."""
+    turn, rate = attitude(angles), np.eye(6)
+    centre, weight = turn @ platform.centre, np.array([0.0, 0.0, -platform.mass * gravity])
+    rate[3:, 3:] = attitude_rate(angles)
+    mass = rigid_mass(platform.mass, centre, turn @ platform.inertia @ turn.T)
+    stiffness = weight_stiffness(platform.mass, centre, gravity)
+    return mass @ rate, stiffness @ rate, np.concatenate([weight, np.cross(centre, weight)])
+
+
+def condense(turbine: TurbineMatrices, keep: Sequence[str]) -> TurbineMatrices:
+    """Return the turbine with the other degrees of freedom statically condensed.
+
+    The others move as their own static equations say, and forces on them are passed on. Left and
+    right transformation differ because the stiffness need not be symmetric.
+
+    Parameters
+    ----------
+    keep : sequence of str
+        Degrees of freedom that stay, in their order in the turbine.
+
+    References
+    ----------
+    R. J. Guyan, Reduction of stiffness and mass matrices, AIAA Journal 3 (1965).
+    """
+    kept = [k for k, d in enumerate(turbine.dofs) if d in keep]
+    other = [k for k, d in enumerate(turbine.dofs) if d not in keep]
+    if not other:
+        return turbine
+    c, q = turbine.stiffness, len(turbine.dofs)
+    right, left = np.zeros((q, len(kept))), np.zeros((len(kept), q))
+    right[kept], left[:, kept] = np.eye(len(kept)), np.eye(len(kept))
+    own = c[np.ix_(other, other)]
+    right[other] = -np.linalg.solve(own, c[np.ix_(other, kept)])
+    left[:, other] = -np.linalg.solve(own.T, c[np.ix_(kept, other)].T).T
+    return replace(
+        turbine,
+        dofs=tuple(turbine.dofs[k] for k in kept),
+        mass=left @ turbine.mass @ right,
+        damping=left @ turbine.damping @ right,
+        stiffness=left @ c @ right,
+        force=left @ turbine.force,
+        point=turbine.point[kept],
+        wind_force=left @ turbine.wind_force,
+        gradient_force=turbine.gradient_force @ left.T,
+        controls=turbine.controls and turbine.controls.transformed(left.T),
+        source=f"{turbine.source}, {len(other)} degrees of freedom condensed",
+    )
