@@ -82,7 +82,7 @@ def plausibility(alerts: Iterable[Alert]) -> Verdict:
             result=FAILED, title=f"Plausibility: {counted(errors, 'error')}", reason=reason
         )
     if warnings:
-        reason = "They limit the validity of the results."
+        reason = "The validity of the results is limited."
         title = f"Plausibility: {counted(warnings, 'warning')}"
         return Verdict(result=ATTENTION, title=title, reason=reason)
     return Verdict(result=PASSED, title="Plausibility: no errors, no warnings")

@@ -282,8 +282,8 @@ class _Box:
         corners = filter(is_distant, product(*self.ends()))
         return [_Task(self.case, corner, "both") for corner in corners]
 
-    def shrunk(self, errors: Mapping[_Variant, float]) -> _Box:
-        """Halve the distance of the side with the largest product of distance and mean error."""
+    def shrunk(self, errors: Mapping[_Variant, float], tolerance: float) -> _Box:
+        """Move inwards the side with the largest product of distance and mean error."""
 
         def badness(side: tuple[int, int]) -> float:
             number, end = side
@@ -295,8 +295,10 @@ class _Box:
         axis, remaining = self.axes[number], {}
         if end is not None:
             nearest = min(axis.values(), key=abs)  # to the reference design
-            half = abs(axis[end] - nearest) / 2
-            remaining = {k: x for k, x in axis.items() if k != end and abs(x - axis[end]) >= half}
+            # A linear error would then meet the tolerance. The limits bound the number of checks.
+            fraction = np.clip(1 - tolerance / max(errors.values()), 0.2, 0.5)
+            step = fraction * abs(axis[end] - nearest)
+            remaining = {k: x for k, x in axis.items() if k != end and abs(x - axis[end]) >= step}
         return replace(self, axes=(*self.axes[:number], remaining, *self.axes[number + 1 :]))
 
 
@@ -323,7 +325,7 @@ def _solve(
             if all(error <= tolerance for error in errors.values()):
                 passed.append(box)
             else:
-                smaller.append(box.shrunk(errors))
+                smaller.append(box.shrunk(errors, tolerance))
         undecided = smaller
     tasks = {task.position: task for box in whole for task in box.tasks("full")}
     tasks |= {task.position: task for box in passed for task in box.tasks("reuse")}

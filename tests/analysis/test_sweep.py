@@ -119,6 +119,8 @@ def test_no_variant_is_reused_beyond_the_tolerance(error_at):
     reused = np.reshape([outcomes[i, j, 0].reused for i, j in np.ndindex(21, 21)], (21, 21))
     assert error[reused].max() <= 0.02
     assert reused[9:12, 9:12].all()  # the neighbours of the reference design, with errors below 1 %
+    if error[0, 0] > 0.02 or error[-1, -1] > 0.02:  # a box cannot follow a diagonal valley
+        assert reused.sum() > 0.5 * np.sum(error <= 0.02)
 
 
 @pytest.mark.extended

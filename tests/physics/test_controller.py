@@ -61,6 +61,18 @@ def test_published_gains():
     assert np.isclose(ki / 97, 0.008068634, rtol=1e-3)
 
 
+@pytest.mark.parametrize("order", TORQUE_LAWS.values())
+@pytest.mark.parametrize(("frequency", "ratio"), [(0.1, 1.2), (0.6, 0.7), (1.5, 0.2)])
+def test_the_gains_place_the_poles_of_the_linear_rotor_exactly(frequency, ratio, order):
+    """The rotor with its PI controller, in the states azimuth and speed."""
+    slope = order * ABOVE.torque / ABOVE.rotor_speed
+    proportional, integral = pitch_gains(ABOVE, INERTIA, frequency, ratio, slope=slope)
+    by_azimuth = ABOVE.torque_pitch * integral
+    by_speed = ABOVE.torque_pitch * proportional + ABOVE.torque_speed - slope
+    polynomial = np.poly([[0.0, 1.0], [by_azimuth / INERTIA, by_speed / INERTIA]])
+    assert polynomial == pytest.approx([1.0, 2 * ratio * frequency, frequency**2], rel=1e-9)
+
+
 def test_pitch_must_reduce_the_torque():
     with pytest.raises(ValueError, match="above rated wind"):
         pitch_gains(replace(ABOVE, torque_pitch=1.0), 4e7, 0.6, 0.7)
@@ -118,6 +130,14 @@ def test_floating_feedback_gives_it_back(performance):
     tangent, rotor = linearised(performance, 16.0, platform_feedback=0.02)
     pitch = gain(tangent.controller, 0.2, "blade_pitch", "nacelle_velocity")
     assert pitch == pytest.approx(0.02, rel=1e-9)
+    # Far above the speed loop the feedback alone adds the damping -dT/dθ times its gain.
+    # The speed loop still has 2 ζ ω / 30 = 1 % of its effect there.
+    plain, _ = linearised(performance, 16.0)
+    with_feedback, without = (
+        gain(turbine.loop(closed=True), 30.0, "rotor_thrust", "nacelle_velocity")
+        for turbine in (tangent, plain)
+    )
+    assert with_feedback - without == pytest.approx(0.02 * rotor.thrust_pitch, rel=0.02)
     assert rotor.thrust_pitch < 0
 
 
