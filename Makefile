@@ -17,14 +17,14 @@ KEEP_MEMORY = MALLOC_MMAP_THRESHOLD_=33554432 MALLOC_TRIM_THRESHOLD_=1073741824
 PYTEST = PATH="$(abspath $(BIN)):$$PATH" $(KEEP_MEMORY) $(BIN)/pytest -n 2 --dist worksteal
 
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
-unexport PYTHONDONTWRITEBYTECODE  # dependencies are compiled when they are first used; most never are
+unexport PYTHONDONTWRITEBYTECODE  # the extras are compiled when they are first used; most never are
 
 .PHONY: demo test openfast openfast-programs scorecard references differential lock oldest docs bench release clean
 
 $(VENV)/.installed: pyproject.toml requirements.lock
 	@test -x $(BIN)/pip || $(PYTHON) -m venv $(VENV)
 	@$(INSTALL) -e .
-	@$(BIN)/python -m compileall -q fowtio model
+	@$(BIN)/python -m compileall -qq -j 0 -x /tests/ fowtio model $(VENV)/lib
 	@touch $@
 
 $(VENV)/.tested: $(VENV)/.installed

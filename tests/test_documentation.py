@@ -38,6 +38,7 @@ SLOW_COMMANDS = (
     r"^(loads|statespace|modes main|validate validation|contour .*--case)",
     r"^(run (study|spar|lin)/|simulate study/|fmu (my_study/oc4_operating|.*--check))",
     r"^(bem|linearise|mbc|openfast (?!main))",
+    r"^(fmu validation/|simulate turbine\.fmu)",
 )
 SHORTER = {  # options that are appended to a command; they override those of the page
     r"^(run|validate|simulate) ": "--no-figures",

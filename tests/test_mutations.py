@@ -4,7 +4,10 @@ import pytest
 from mutations import run_commands, run_readers
 
 
-@pytest.mark.parametrize(("run", "count"), [(run_readers, 200), (run_commands, 20)])
+@pytest.mark.parametrize(
+    ("run", "count"),
+    [(run_readers, 200), (run_commands, 8), pytest.param(run_commands, 20, marks=pytest.mark.slow)],
+)
 @pytest.mark.extended
 def test_damaged_files_are_read_or_refused(tmp_path, run, count):
     counts, failures = run(tmp_path, range(20000, 20000 + count))

@@ -9,14 +9,13 @@ from pathlib import Path
 import pytest
 
 FOLDER = Path(__file__).resolve().parent.parent / "docs" / "tutorials" / "notebooks"
-MARKS = dict.fromkeys(("4_fmu_with_controller", "5_design_study"), pytest.mark.slow)
-MARKS["7_parameter_sweep"] = pytest.mark.extended
+SLOW = "4_fmu_with_controller", "5_design_study", "7_parameter_sweep"
 
 
 @pytest.mark.parametrize(
     "path",
     [
-        pytest.param(path, id=path.stem, marks=MARKS.get(path.stem, ()))
+        pytest.param(path, id=path.stem, marks=pytest.mark.slow if path.stem in SLOW else ())
         for path in sorted(FOLDER.glob("*.ipynb"))
     ],
 )

@@ -272,16 +272,15 @@ def _points(assembly: OperatingPoints) -> dict[str, StoredVariable]:
     points, names, dofs = assembly.points, _modes(assembly), _dofs(assembly.points)
     square, by_mode = "operating_point dof dof_column", "operating_point mode"
     shape = np.full((len(points), len(dofs), len(names)), np.nan, dtype=complex)
-    frequency, infinite, damping = np.full((3, len(points), len(names)), np.nan)
+    frequency, damping = np.full((2, len(points), len(names)), np.nan)
     for i, point in enumerate(points):
         at = [names.index(n) for n in point.modes.names]
-        frequency[i, at], infinite[i, at] = point.modes.frequency, point.modes.frequency_infinite
+        frequency[i, at] = point.modes.frequency
         damping[i, at] = point.modes.damping_ratio
         shape[i][:, at] = _aligned(point.modes.shape.T, point.system.dofs, dofs).T
     offset = [_on_dofs(np.array([*p.mean_offset.values()]), p.system.dofs, dofs) for p in points]
     speed = [p.turbine.rotor_speed for p in points]
     undamped = "undamped natural frequency"
-    at_infinity = f"{undamped} with the added mass at infinite frequency"
     matrices = {
         name: StoredVariable(
             square,
@@ -303,7 +302,6 @@ def _points(assembly: OperatingPoints) -> dict[str, StoredVariable]:
         ),
         **matrices,
         "natural_frequency": StoredVariable(by_mode, frequency, undamped, "rad/s"),
-        "natural_frequency_infinite": StoredVariable(by_mode, infinite, at_infinity, "rad/s"),
         "damping_ratio": StoredVariable(by_mode, damping, "damping ratio without drag", "1"),
         "mode_shape": StoredVariable("operating_point dof mode", shape, "natural mode", _DOF),
     }

@@ -239,15 +239,10 @@ def natural_periods(assembly: OperatingPoints, *, brief: bool = False) -> Table:
             _period(frequency),
             float(frequency) / (2 * np.pi),
             100 * float(damping),
-            _period(infinite),
         )
         for point in assembly.points
-        for name, frequency, damping, infinite in zip(
-            point.modes.names,
-            point.modes.frequency,
-            point.modes.damping_ratio,
-            point.modes.frequency_infinite,
-            strict=True,
+        for name, frequency, damping in zip(
+            point.modes.names, point.modes.frequency, point.modes.damping_ratio, strict=True
         )
         if not (omitted and (_of_rotor(name) or name in TOWER_MODES[1::2]))
     ]
@@ -255,8 +250,7 @@ def natural_periods(assembly: OperatingPoints, *, brief: bool = False) -> Table:
         name="natural_periods",
         title="Natural periods",
         columns=columns(
-            "Operating point | Mode | Period [s] | Frequency [Hz] | Damping without drag [%] | "
-            "Period with infinite-frequency added mass [s]"
+            "Operating point | Mode | Period [s] | Frequency [Hz] | Damping without drag [%]"
         ),
         rows=tuple(rows),
         note="Undamped natural periods, with the added mass at the frequency of each mode. "

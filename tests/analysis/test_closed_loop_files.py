@@ -213,7 +213,7 @@ def test_the_fmu_of_rosco_s_linearisations_has_the_controller(rosco, tmp_path):
 
 
 @pytest.mark.reference
-@pytest.mark.extended
+@pytest.mark.slow
 def test_with_lateral_damping_the_check_compares_every_channel(rosco, tmp_path):
     """About 1 % of critical damping. At 18 m/s the upwind anchor is unloaded most of the time."""
     damping = ConstantMatrices("lateral", ("sway", "roll", "yaw"), damping=np.diag([1e5, 3e8, 1e8]))

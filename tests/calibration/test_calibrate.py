@@ -179,7 +179,7 @@ def test_a_poor_decay_neither_passes_nor_calibrates(oc4, study, tmp_path):
 
 
 @pytest.mark.parametrize(
-    "seed", [1, *(pytest.param(k, marks=pytest.mark.extended) for k in range(2, 7))]
+    "seed", [1, *(pytest.param(k, marks=pytest.mark.slow) for k in range(2, 7))]
 )
 def test_the_intervals_of_a_record_cover_the_deck(study, seed):
     text = "1 NStates\nName Spectrum Hs\nsea white_noise 1.766352\n0.005 NoiseLow\n0.2 NoiseHigh\n"
@@ -199,7 +199,7 @@ def test_the_focal_decays(external):
         assert not decay.fit.defect
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.reference
 def test_one_basin_sea_predicts_the_others(external, tmp_path):
     """The aim is 15 %. docs/validation/basin.md reports the miss in the pitch of the highest

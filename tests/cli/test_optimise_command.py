@@ -57,7 +57,7 @@ def test_unknown_studies_and_stages_are_said(cli, small_study, tmp_path):
     assert "Traceback" not in result.err
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_stopped_and_gone_on(small_study, tmp_path):
     """Terminated after its first generation, the run says how to go on, and the same command comes
     to the result of an undisturbed run.

@@ -70,10 +70,11 @@ def test_a_sample_of_changes(tmp_path):
     assert_as_published([VARIANTS[name] for name in SAMPLE], tmp_path)
 
 
+@pytest.mark.parametrize("stride", [4, pytest.param(1, marks=pytest.mark.slow)])
 @pytest.mark.parametrize("base", [v.name for v in VARIANTS.values() if v.module == BASE])
-def test_no_change_is_silently_wrong(base, tmp_path):
+def test_no_change_is_silently_wrong(base, stride, tmp_path):
     changes = [v for v in VARIANTS.values() if v.module != BASE and v.base.name == base]
-    assert_as_published([VARIANTS[base], *changes], tmp_path)
+    assert_as_published([VARIANTS[base], *changes[::stride]], tmp_path)
 
 
 def test_the_page_is_current_and_has_enough_changes_with_an_effect():

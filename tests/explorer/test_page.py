@@ -13,6 +13,8 @@ import fowtio
 from fowtio.results.explorer import variations
 from fowtio.results.explorer.page import write_explorer
 
+pytestmark = pytest.mark.extended
+
 MARKUP = "</script><b>bold"
 
 
@@ -101,7 +103,6 @@ def test_the_page_stands_alone(page):
 
 
 @needs_chromium
-@pytest.mark.extended
 def test_the_page_in_a_browser(page, tmp_path):
     """It fits every width and follows its controls; sea and floater are drawn."""
     script = """

@@ -24,6 +24,8 @@ from model.sizing.lines import state_under_thrust
 from model.sizing.station_keeping import DYNAMICS, catenary_mooring
 from model.turbine.aero.performance import rotor_derivatives, rotor_performance
 
+pytestmark = pytest.mark.extended
+
 DEPTHS = {"spar": 320.0, "semi": 200.0, "semi_pontoons": 200.0, "barge": 150.0, "tlp": 200.0}
 TURBINES = {"semi_pontoons": "iea15mw"}
 

@@ -116,6 +116,7 @@ def test_other_studies(oc4_folder, tmp_path, study):
     assert findings[-1].passed is None  # the load case, which needs the internal sea
 
 
+@pytest.mark.slow
 def test_a_rigid_tower(oc4, tmp_path):
     """Six degrees of freedom: the same fits, one state pair less, and the same responses as the
     model of six.
@@ -399,6 +400,7 @@ def test_without_moorings_the_fairleads_are_points(oc4, tmp_path):
     assert push[-1, 0] - still[0, 0] > 1e5 / mooring.stiffness[0, 0]  # nothing holds it
 
 
+@pytest.mark.slow
 def test_the_exciting_drag_follows_the_wind_speed(oc4, tmp_path):
     """Turbulence raises the heave drag by 40 % from 11 to 24 m/s. Without it heave errs by 3 %."""
     exported = export_fmu(oc4, tmp_path / "two.fmu", state="operating", wind_speeds=[24.0])

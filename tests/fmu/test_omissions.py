@@ -65,6 +65,7 @@ def test_an_undamped_resonance_is_reported(oc4_folder, tmp_path):
     assert max(e.undamped for e in exported.errors if e.channel == "TwrBsFzt") > 0.5
 
 
+@pytest.mark.slow
 def test_the_internal_sea_has_the_spectrum_of_the_load_case(oc4, tmp_path):
     """A Pierson-Moskowitz sea with cut-offs, in steady wind, and the ranges of both."""
     sea = fowtio.SeaState(

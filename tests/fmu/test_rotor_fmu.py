@@ -152,7 +152,7 @@ def test_a_missing_controller_is_said(tmp_path):
         BladedController(tmp_path / "DISCON.IN", tmp_path / "none.so")
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_rotor_inside_is_that_of_the_heeled_turbine(oc4_folder, tmp_path):
     """In steady wind the FMU stays at the operating point, and a slow gust gives its RAOs."""
     model = fowtio.build(oc4_folder.parent / "scorecard/spar_5mw/study.fowt")
@@ -262,7 +262,7 @@ def rosco_errors(oc4_folder, tmp_path_factory):
     return errors
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_rosco_beside_openfast(rosco_errors):
     """The target is 10 %. This prints the table of docs/how-to/controller.md."""
     for key, error in rosco_errors.items():
@@ -271,7 +271,7 @@ def test_rosco_beside_openfast(rosco_errors):
     assert -0.12 < rosco_errors[KNOWN_MISS] < 0  # seven seeds give -9.8 to -11.1 %
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.xfail(strict=False, reason="linear mooring force; see docs/how-to/controller.md")
 def test_surge_near_rated_wind_speed_beside_openfast(rosco_errors):
     """The seed of the random forces, and so the machine, decides whether this passes."""

@@ -128,8 +128,8 @@ def test_the_directional_derivatives_are_the_matrices(spring, version):
     """D directly; and, through them, the transfer function of the closed form."""
     description = fmpy.read_model_description(str(spring[version]))
     names = {v.name: v.valueReference for v in description.modelVariables}
-    states = [names[f"State.Mode[{k}]"] for k in (1, 2)]
-    rates = [names[f"der(State.Mode[{k}])"] for k in (1, 2)]
+    states = [names[f"x[{k}]"] for k in (1, 2)]
+    rates = [names[f"der(x[{k}])"] for k in (1, 2)]
     outputs = [names[n] for n in ("Position", "Velocity", "Acceleration")]
     with _instance(spring[version]) as fmu:
         call = fmu.getDirectionalDerivative

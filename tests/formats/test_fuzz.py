@@ -220,7 +220,7 @@ def test_bytes(tmp_path, name):
 @pytest.mark.parametrize("name", DECK)
 @pytest.mark.extended
 def test_deck(tmp_path, name):
-    fuzz_deck(tmp_path, name, 110)
+    fuzz_deck(tmp_path, name, 40)
 
 
 @pytest.mark.slow

@@ -22,7 +22,7 @@ def test_among_other_seas(floater, assert_same, features):
     assert_same(deck.run(case, *(case | sea for sea in OTHER_SEAS)), deck.run(case))
 
 
-@pytest.mark.parametrize("name", ["oc4_deepcwind", "mit_tlp"])
+@pytest.mark.parametrize("name", ["oc4_deepcwind", pytest.param("mit_tlp", marks=pytest.mark.slow)])
 @pytest.mark.parametrize("features", ["waves", "parked+current"])
 def test_among_other_winds_and_currents(floater, assert_same, name, features):
     deck, case = floater(name), load_case(features)

@@ -12,18 +12,22 @@ pytestmark = pytest.mark.extended
 PAIRED = ["current", "parked", "operating", "spreading", "qtf", "dynamic_mooring"]
 PAIRS = [pair for pair in combinations(PAIRED, 2) if pair != ("parked", "operating")]
 WITH_WIND = "current+parked", "operating+dynamic_mooring"
+OTHER_CONCEPTS = "oc3_spar", "iti_barge", "mit_tlp", "iea15_semi"
 
 
 def matrix():
     """Yield all pairs on all floaters.
 
-    On floaters other than OC4, continuous integration has the pairs without wind and two with wind.
+    Continuous integration has all pairs on OC4. On the other concepts, it has two pairs with wind
+    and those without, except the QTFs of a spread sea. The 10 MW semisubmersibles are slow tests.
     """
     for name in FLOATERS:
         for pair in PAIRS:
             features = "+".join(pair)
             windy = {"parked", "operating"} & set(pair) and features not in WITH_WIND
-            marks = [pytest.mark.slow] if windy and name != "oc4_deepcwind" else []
+            costly = windy or features == "spreading+qtf"
+            in_ci = name == "oc4_deepcwind" or (name in OTHER_CONCEPTS and not costly)
+            marks = [] if in_ci else [pytest.mark.slow]
             if name == "iti_barge":  # it has no members for a QTF, so it takes the file of OC4
                 features = features.replace("qtf", "qtf_file")
             yield pytest.param(name, features, marks=marks)

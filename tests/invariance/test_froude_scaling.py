@@ -135,6 +135,7 @@ def test_validation_at_model_scale(floater, oc4_folder):
     assert errors(0.02) == pytest.approx(expected, abs=0.01)
 
 
+@pytest.mark.slow
 def test_the_state_space_of_a_basin_model(floater):
     deck = wave_only(floater())
     scale_deck(deck, 0.02)

@@ -53,7 +53,8 @@ def test_order_of_moordyn_lines(floater, assert_same, layout, lines):
 
 @LINE_MODELS
 @pytest.mark.parametrize(
-    ("layout", "line"), [("plain", 2), ("clump_weight", 2), ("clump_weight", 4)]
+    ("layout", "line"),
+    [("plain", 2), ("clump_weight", 2), pytest.param("clump_weight", 4, marks=pytest.mark.slow)],
 )
 def test_order_of_line_ends(floater, assert_same, layout, line, lines):
     deck, case = with_moordyn(floater(), layout), load_case("parked", LineDynamics=lines)

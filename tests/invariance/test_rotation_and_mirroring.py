@@ -56,7 +56,7 @@ def test_third_of_a_turn(floater, assert_same, features):
 @pytest.mark.parametrize(
     ("features", "name"),
     [
-        ("parked+current+dynamic_mooring", "iti_barge"),
+        pytest.param("parked+current+dynamic_mooring", "iti_barge", marks=pytest.mark.slow),
         ("parked+current+dynamic_mooring", "mit_tlp"),
         ("operating", "mit_tlp"),
     ],

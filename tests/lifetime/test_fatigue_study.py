@@ -186,6 +186,7 @@ def test_extreme_turbulence_shakes_more(case):
     assert both.statistics.std[0, k] > 1.2 * both.statistics.std[1, k]
 
 
+@pytest.mark.slow
 def test_the_search_on_the_contour_is_worse_than_its_crest(case):
     found = find_worst_state(case, SITE, 50.0, "TwrBsMyt", around=12, refinements=1)
     crests = site_isolines(SITE, 50.0, found.by_speed[:, 0])

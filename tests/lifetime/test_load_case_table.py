@@ -33,6 +33,8 @@ from fowtio.results.rainflow import rainflow_del
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.load_case_table import read_load_cases
 
+pytestmark = pytest.mark.extended
+
 TABLE = """Name,DLC,WindSpeed,Turbulence,Hs,Tp,Gamma,Hours,Safety,Turbine
 op12,1.2,12,B,2.1,9,1.5,6570,0,
 op18,1.2,18,B,3.6,10.5,1.5,2190,0,
@@ -341,7 +343,6 @@ def test_a_current_pushes_the_floater(oc4_folder, tmp_path):
     assert back.mean.offset[0] < still.mean.offset[0]
 
 
-@pytest.mark.extended
 def test_wind_and_waves_from_another_side_of_a_symmetric_floater(oc4_folder, tmp_path):
     """OC4 has three equal columns and lines: turned by 120 degrees, the lines change places."""
     path = tmp_path / "cases.csv"

@@ -18,6 +18,8 @@ from fowtio.study.forms.form import shipped_files
 from fowtio.study.site import load_site, site_text, write_site
 from model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND, sample
 
+pytestmark = pytest.mark.extended
+
 # thesis, Sardinia, one year
 TABLE_26 = {9: (8.62, 4.17), 11: (9.12, 4.69), 17: (10.22, 6.00), 25: (11.38, 7.55)}
 HOURS = 3 * 8766

@@ -138,6 +138,7 @@ def test_the_command_reports_a_failed_row_with_its_probability(oc4_folder, tmp_p
     assert not (out / "unfinished").exists()
 
 
+@pytest.mark.slow
 def test_a_run_that_is_killed_continues_with_other_processes(oc4_folder, tmp_path):
     path = tmp_path / "cases.csv"
     path.write_text("U,Hs,Tp,Hours,Current\n" + "".join(f"0,2,9,9,0.{k}\n" for k in range(6)))

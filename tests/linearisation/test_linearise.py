@@ -71,7 +71,7 @@ def test_input_of_a_deck_with_strip_theory_and_moordyn(deck, tmp_path):
 
 
 @needs_openfast
-@pytest.mark.extended
+@pytest.mark.slow
 def test_parked_floater_is_resumed_and_invalidated(cli, deck, oc4_folder, tmp_path, monkeypatch):
     def run(*options):
         done = cli("linearise", deck, "-o", tmp_path / "lin", "--json", *options)

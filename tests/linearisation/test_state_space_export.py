@@ -226,7 +226,7 @@ def test_a_failed_wave_fit_is_repeated_with_a_longer_advance(monkeypatch):
     assert found.check.passed, found
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_dynamic_mooring_lines(oc4_folder):
     model = fowtio.build(oc4_folder / "oc4_moordyn.fowt")
     found = fowtio.state_space(model)

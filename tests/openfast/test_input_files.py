@@ -193,7 +193,7 @@ def test_a_missing_program_names_its_installation():
         find_program("/nowhere/openfast")
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("openfast") is None, reason="OpenFAST is not installed")
 @pytest.mark.skipif(
     not any((Path(p) / "rosco/lib").is_dir() for p in sys.path), reason="ROSCO is not installed"

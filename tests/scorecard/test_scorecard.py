@@ -177,6 +177,7 @@ def test_the_command_reports_a_channel_that_became_worse(tmp_path):
     assert score.read_scores(tmp_path / "out/scorecard.csv").index.equals(baseline.index)
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("openfast") is None, reason="OpenFAST is not installed")
 def test_a_reference_is_made_with_openfast(tmp_path, monkeypatch):
     """Heave of the barge without wind or drag is linear, so σ must agree without the interval."""

@@ -13,7 +13,7 @@ def test_integrated_loads_are_closer_than_modal_stiffness(oc4, oc4_validation):
         assert row.full < row.modal, row
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_third_order_drag_is_closest_in_heave_and_pitch(oc4):
     """Where drag is most of the damping, each simplification costs accuracy."""
     rows = {r.channel: r for r in compare_drag_models(oc4, oc4.model.source.study.references[0])}

@@ -401,7 +401,7 @@ def _states(
     direct = np.vstack([point.b for point in points])
     count, units = len(direct), {"RotorSpeed": "rad/s", "Azimuth": "rad"}
     rates = {"m/s": "m/s2", "rad/s": "rad/s2", "rad": "rad/s", "1": "1/s"}
-    names = [f"State.Mode[{k + 1}]" for k in range(count)] + [f"State.{n}" for n in extra]
+    names = [f"x[{k + 1}]" for k in range(count)] + [f"State.{n}" for n in extra]
     unit = ["1"] * count + [units.get(n, "m/s") for n in extra]
     direct = np.vstack([direct, np.ones((len(extra), direct.shape[1]))])
     states = [

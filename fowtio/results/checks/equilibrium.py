@@ -123,11 +123,12 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             yield f"The published natural period in {name} matches no mode of the model."
             continue
         k = modes.names.index(name)
-        ours = 2 * np.pi / np.array([modes.frequency[k], modes.frequency_infinite[k]])
-        if np.abs(ours / period - 1).min() > 0.1:
-            yield (
-                f"The natural period in {name} is {ours[0]:.4g} s, the published one {period:g} s."
-            )
+        ours = 2 * np.pi / modes.frequency[k]
+        if abs(ours / period - 1) <= 0.1:
+            continue
+        # The publication may be a linearisation without radiation memory.
+        if abs(2 * np.pi / modes.frequency_infinite[k] / period - 1) > 0.1:
+            yield f"The natural period in {name} is {ours:.4g} s, the published one {period:g} s."
 
 
 @check(
