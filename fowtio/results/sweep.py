@@ -8,9 +8,9 @@ grid. The corners are therefore solved both ways, and the grid shrinks until the
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from itertools import permutations, product
 from typing import Any, Literal, NamedTuple
 from uuid import uuid4
@@ -42,6 +42,7 @@ FLOATER = ("platform", "hydro", "drag", "quadratic_damping", "additional", "moor
 _NO_SOLUTION = (CaseError, CheckError, ModelError)
 _NEARLY_CONSTANT = 0.02  # σ over the mean of a rotor signal that mostly rests at a limit
 _NEAR = 0.1  # of the largest offsets; a corner this near the reference design needs no check
+_NEAR_MISS = 1.25  # of the tolerance; up to this error, interpolation may replace a second check
 
 _Method = Literal["reuse", "full", "both"]
 _Variant = tuple[int, ...]  # the index of the value of each parameter
@@ -250,10 +251,14 @@ def _axes(model: Model, path: str, values: Sequence[Any]) -> list[_Axis]:
 
 @dataclass(frozen=True, eq=False)
 class _Box:
-    """The variants of one load case that combine the values of one axis of each parameter."""
+    """The variants of one load case that combine the values of one axis of each parameter.
+
+    `interpolated` holds the errors of the corners that need no check of their own.
+    """
 
     case: int
     axes: tuple[_Axis, ...]
+    interpolated: Mapping[_Variant, float] = field(default_factory=dict)
 
     def tasks(self, method: _Method) -> list[_Task]:
         """Return a task for every variant."""
@@ -280,7 +285,7 @@ class _Box:
             )
 
         corners = filter(is_distant, product(*self.ends()))
-        return [_Task(self.case, corner, "both") for corner in corners]
+        return [_Task(self.case, c, "both") for c in corners if c not in self.interpolated]
 
     def shrunk(self, errors: Mapping[_Variant, float], tolerance: float) -> _Box:
         """Move inwards the side with the largest product of distance and mean error."""
@@ -299,7 +304,28 @@ class _Box:
             fraction = np.clip(1 - tolerance / max(errors.values()), 0.2, 0.5)
             step = fraction * abs(axis[end] - nearest)
             remaining = {k: x for k, x in axis.items() if k != end and abs(x - axis[end]) >= step}
-        return replace(self, axes=(*self.axes[:number], remaining, *self.axes[number + 1 :]))
+        axes = (*self.axes[:number], remaining, *self.axes[number + 1 :])
+        if end is None or not remaining or max(errors.values()) > _NEAR_MISS * tolerance:
+            return _Box(self.case, axes)
+        new_end = min(remaining, key=lambda index: abs(axis[index] - axis[end]))
+        bounds = self._bounds(errors, number, end, new_end)
+        return _Box(self.case, axes, {c: bound for c, bound in bounds if bound <= tolerance})
+
+    def _bounds(
+        self, errors: Mapping[_Variant, float], number: int, end: int, inner: int
+    ) -> Iterator[tuple[_Variant, float]]:
+        """Yield the corners at one end of an axis, moved to an inner index, and their errors.
+
+        The largest magnitude of linear errors is convex, so linear interpolation overestimates it.
+        """
+        axis = self.axes[number]
+        (opposite,) = self.ends()[number] - {end}
+        share = (axis[inner] - axis[opposite]) / (axis[end] - axis[opposite])
+        for corner, error in errors.items():
+            if corner[number] == end:
+                before, after = corner[:number], corner[number + 1 :]
+                across = errors.get((*before, opposite, *after), _NEAR * error)
+                yield (*before, inner, *after), across + share * (error - across)
 
 
 def _solve(
@@ -320,6 +346,7 @@ def _solve(
         smaller = []
         for box in undecided:
             errors = {task.variant: outcomes[task.position].error for task in box.checks()}
+            errors |= box.interpolated
             # A corner without a solution, or without an approximate one, counts as 100 %.
             errors = {corner: np.fmin(error, 1.0) for corner, error in errors.items()}
             if all(error <= tolerance for error in errors.values()):

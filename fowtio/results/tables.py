@@ -228,8 +228,17 @@ def _of_rotor(mode: str) -> bool:
     return mode in ROTOR_DOFS or mode.startswith(BLADE_MODES)
 
 
-def natural_periods(assembly: OperatingPoints, *, brief: bool = False) -> Table:
-    """Return the natural modes of every operating point; `brief` omits those of the rotor."""
+def natural_periods(
+    assembly: OperatingPoints, *, brief: bool = False, without_memory: bool = False
+) -> Table:
+    """Return the natural modes of every operating point.
+
+    `brief` omits those of the rotor. `without_memory` adds the periods with the infinite-frequency
+    added mass, which take as long to compute as the modes.
+    """
+    headings = "Operating point | Mode | Period [s] | Frequency [Hz] | Damping without drag [%]"
+    if without_memory:
+        headings += " | Period with infinite-frequency added mass [s]"
     closed = any(ROTOR_SIGNALS[0] in point.system.dofs for point in assembly.points)
     omitted = brief and any(_of_rotor(name) for p in assembly.points for name in p.modes.names)
     rows = [
@@ -238,20 +247,19 @@ def natural_periods(assembly: OperatingPoints, *, brief: bool = False) -> Table:
             dof_label(name),
             _period(frequency),
             float(frequency) / (2 * np.pi),
-            100 * float(damping),
+            100 * float(point.modes.damping_ratio[k]),
+            *([_period(point.modes.frequency_infinite[k])] if without_memory else []),
         )
         for point in assembly.points
-        for name, frequency, damping in zip(
-            point.modes.names, point.modes.frequency, point.modes.damping_ratio, strict=True
+        for k, (name, frequency) in enumerate(
+            zip(point.modes.names, point.modes.frequency, strict=True)
         )
         if not (omitted and (_of_rotor(name) or name in TOWER_MODES[1::2]))
     ]
     return Table(
         name="natural_periods",
         title="Natural periods",
-        columns=columns(
-            "Operating point | Mode | Period [s] | Frequency [Hz] | Damping without drag [%]"
-        ),
+        columns=columns(headings),
         rows=tuple(rows),
         note="Undamped natural periods, with the added mass at the frequency of each mode. "
         "Damping of radiation, structure and aerodynamics, per cent of critical."

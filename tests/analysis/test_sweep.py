@@ -123,6 +123,21 @@ def test_no_variant_is_reused_beyond_the_tolerance(error_at):
         assert reused.sum() > 0.5 * np.sum(error <= 0.02)
 
 
+@pytest.mark.parametrize(("at_the_end", "in_full"), [(0.024, 2), (0.03, 4)])
+def test_only_a_near_miss_is_not_checked_again(at_the_end, in_full):
+    grid = np.linspace(0.0, 1.0, 9)
+
+    def mapper(solver, tasks, **_):
+        errors = [at_the_end * grid[task.variant] for task in tasks]
+        reused = [task.method == "reuse" for task in tasks]
+        return [module._Outcome(reused=r, error=e) for r, e in zip(reused, errors, strict=True)]
+
+    solver = module._Solver(None, [CALM], COARSE, {})
+    outcomes = module._solve(solver, [[dict(enumerate(grid))]], 0.02, mapper).values()
+    assert max(outcome.error for outcome in outcomes if outcome.reused) <= 0.02
+    assert sum(not outcome.reused for outcome in outcomes) == in_full
+
+
 @pytest.mark.extended
 def test_two_processes_give_the_same_and_show_a_bar(model):
     parameters, messages = {"mooring.length": [828.0, 830.0, 832.0, 834.0]}, []

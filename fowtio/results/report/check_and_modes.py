@@ -54,7 +54,10 @@ def modes_document(assembly: OperatingPoints) -> Document:
         "operating_points": points,
         "notes": [note],
     }
-    summary = [tables.natural_periods(assembly), tables.published_periods(assembly)]
+    summary = [
+        tables.natural_periods(assembly, without_memory=True),
+        tables.published_periods(assembly),
+    ]
     diagram, path = assembly_campbell(assembly), study_path(assembly)
     return replace(
         _model_document(assembly, "", summary, data | {"campbell": diagram}),
