@@ -65,6 +65,7 @@ DECK_LIBRARIES = Annotated[
     bool,
     typer.Option("--allow-deck-libraries", help="load native libraries that the input files name"),
 ]
+DETAILS = Annotated[bool, typer.Option("--details", help="also print the notes and further tables")]
 QUIET = Annotated[bool, typer.Option("--quiet", help="print no progress and no summary")]
 VERBOSE = Annotated[bool, typer.Option("--verbose", help="print tracebacks of internal errors")]
 
@@ -72,19 +73,24 @@ VERBOSE = Annotated[bool, typer.Option("--verbose", help="print tracebacks of in
 def presented(function: Callable[..., Document]) -> Callable[..., None]:
     """Make a command of a function that returns a document.
 
-    The command has the options --json, --quiet and --verbose. It shows the progress, prints the
-    document and sets the exit status.
+    The command has the options --json, --details, --quiet and --verbose. It shows the progress,
+    prints the document and sets the exit status.
     """
 
     def command(
-        *, json: JSON = False, quiet: QUIET = False, verbose: VERBOSE = False, **arguments: object
+        *,
+        json: JSON = False,
+        details: DETAILS = False,
+        quiet: QUIET = False,
+        verbose: VERBOSE = False,
+        **arguments: object,
     ) -> None:
         with progress_line(quiet or json):
             document = function(**arguments)
         if json:
             print(to_json(document))
         elif document.ignores_quiet or not quiet:
-            print_document(document)
+            print_document(document, details=details)
         if document.error is not None:
             raise document.error
         if not document.passed:

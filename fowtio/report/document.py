@@ -156,7 +156,10 @@ class Document:
     Attributes
     ----------
     summary, closing : sequence of Block
-        What the terminal shows before and after the line about the files.
+        What the terminal shows before and after the line about the files. With the alerts, they
+        should fit on one screen.
+    details : sequence of Block
+        What `--details` adds after the summary.
     parts : sequence of Document
         Documents that the terminal shows first, such as one per study.
     data : mapping
@@ -185,6 +188,7 @@ class Document:
     title: str = ""
     alerts: Sequence[Alert] = ()
     summary: Sequence[Block] = ()
+    details: Sequence[Block] = ()
     closing: Sequence[Block] = ()
     parts: Sequence[Document] = ()
     data: Mapping[str, Any] = field(default_factory=dict)

@@ -92,21 +92,22 @@ def _similar(error: UnicodeError) -> tuple[str, int]:
     return text, error.end
 
 
-def print_document(document: Document) -> None:
+def print_document(document: Document, *, details: bool = False) -> None:
     """Print a document on standard output, after erasing the progress line."""
     for handler in log.handlers:
         handler.flush()
-    print(to_text(document), flush=True)
+    print(to_text(document, details=details), flush=True)
 
 
-def to_text(document: Document) -> str:
+def to_text(document: Document, *, details: bool = False) -> str:
     """Return a document in the width of the terminal, at most 120 characters."""
     width = min(shutil.get_terminal_size((_WIDEST, 24)).columns, _WIDEST)
     texts = [
         _wrapped(document.title, width),
         _alert_box(document, width),
-        *map(to_text, document.parts),
+        *(to_text(part, details=details) for part in document.parts),
         *(_block(block, width) for block in document.summary),
+        *(_block(block, width) for block in document.details if details),
         _files(document.files),
         *(_block(block, width) for block in document.closing),
     ]
