@@ -59,6 +59,12 @@ class Axis:
                 self.high / self.low
             )
 
+    def value(self, position: np.ndarray) -> np.ndarray:
+        """Return the values at positions on the axis; the inverse of `position`."""
+        if self.log:
+            return self.low * (self.high / self.low) ** position
+        return self.low + position * (self.high - self.low)
+
     def ticks(self, count: int) -> list[tuple[float, str]]:
         """Return values and texts of about `count` ticks."""
         low, high = self.low, self.high
@@ -120,7 +126,7 @@ class Plot:
     note : str
         In the upper right corner.
     texts : sequence of (x, y, str)
-        Texts centred at data coordinates.
+        Texts at data coordinates: centred there, or beginning there if `left_aligned`.
     """
 
     curves: Sequence[Curve]
@@ -128,6 +134,7 @@ class Plot:
     height: float = 125.0
     note: str = ""
     texts: Sequence[tuple[float, float, str]] = ()
+    left_aligned: bool = False
 
     @property
     def tick_count(self) -> int:

@@ -281,7 +281,7 @@ def _annotate(ax: Axes, panel: Panel, plot: Plot) -> None:
         )
         ax.add_collection(marks, autolim=False)
     for x, y, text in plot.texts:
-        ax.text(x, y, text, ha="center", va="center_baseline")
+        ax.text(x, y, text, ha="left" if plot.left_aligned else "center", va="center_baseline")
     if plot.note:
         corner = 1 - 3 / panel.plot_width, 1 - 12 / plot.height
         ax.text(*corner, plot.note, ha="right", transform=ax.transAxes)

@@ -16,23 +16,14 @@ from fowtio.report.table import Column, Table
 
 _CHUNK = 1 << 20  # bytes read at once
 _MANY = 3  # numbered files in one row of the table
-_LIBRARIES = ("numpy", "scipy", "xarray", "h5netcdf", "xlsxwriter", "matplotlib", "jinja2")
+_LIBRARIES = ("numpy", "scipy", "numba")
 
 
-def versions() -> Table:
-    """Return the versions of fowtio, Python and the libraries that results depend on."""
-    rows = [
-        ("fowtio", __version__),
-        ("Python", platform.python_version()),
-        ("System", f"{platform.system()} {platform.machine()}"),
-    ]
-    for name in _LIBRARIES:
-        try:
-            rows.append((name, metadata.version(name)))
-        except metadata.PackageNotFoundError:
-            continue
-    columns = (Column(name="Software"), Column(name="Version"))
-    return Table(name="versions", title="Versions", columns=columns, rows=tuple(rows))
+def versions() -> str:
+    """Return a sentence with the versions of fowtio, Python and the libraries that results need."""
+    libraries = ", ".join(f"{name} {metadata.version(name)}" for name in _LIBRARIES)
+    python = f"Python {platform.python_version()} on {platform.system()} {platform.machine()}"
+    return f"Computed by fowtio {__version__} with {python}, and with {libraries}."
 
 
 def input_table(files: Sequence[Path]) -> Table:

@@ -141,9 +141,10 @@ def _annotations(panel: Panel, plot: Plot, top: float) -> str:
         f'<path d="{frame}" fill="none" stroke="{GREY}" stroke-width="0.8"/>',
         _text(panel.left + panel.plot_width - 3, top + 12, plot.note, "end"),
     ]
+    anchor = "start" if plot.left_aligned else "middle"
     for x, y, text in plot.texts:
         right, down = _pixels(panel, plot, x, y)
-        parts.append(_text(panel.left + right, top + down + _BASELINE, text))
+        parts.append(_text(panel.left + right, top + down + _BASELINE, text, anchor))
     if plot.y.label:
         label = _text(-top - plot.height / 2, FONT_SIZE, plot.y.label)
         parts.append(f'<g transform="rotate(-90)">{label}</g>')

@@ -23,7 +23,7 @@ from fowtio.report.document import (
     Section,
     Sheet,
 )
-from fowtio.report.provenance import input_table, versions
+from fowtio.report.provenance import input_table
 from fowtio.report.table import Table, columns
 from fowtio.report.workbook import Numbers
 from fowtio.results.checks import assembly_alerts
@@ -211,7 +211,6 @@ def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path
     return [
         *sheets,
         ("Decay tests", [tables.decay_table(study.decays)]),
-        ("Versions", [versions()]),
         ("Files", [input_table(inputs)]),
     ]
 

@@ -55,7 +55,7 @@ def test_terminal_and_report_show_the_same_blocks():
 def test_a_table_without_rows_becomes_a_sentence():
     page = to_html(replace(DOCUMENT, sections=[Section("A", [replace(TABLE, rows=())])]), {}, {})
     assert "<p>Periods: none.</p>" in page
-    assert re.findall(r"<caption>([^<]*)", page) == ["Table 1. Versions"]
+    assert re.findall(r"<caption>([^<]*)", page) == []
 
 
 def test_figures_are_placed_by_name_and_group():
@@ -81,7 +81,7 @@ def test_figures_and_tables_are_numbered_without_gaps():
     page = to_html(replace(DOCUMENT, cover=cover, sections=sections), pictures, {})
     assert re.findall(r"<(?:caption|figcaption><strong)>([^<]*)", page) == [
         *("Table 1. Periods", "Table 2. Periods", "Figure 1. b.", "Table S1. Periods"),
-        *("Figure 2. a.", "Table 3. Data", "Table S2. Periods", "Table 4. Versions"),
+        *("Figure 2. a.", "Table 3. Data", "Table S2. Periods"),
     ]
 
 

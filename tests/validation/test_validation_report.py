@@ -168,7 +168,6 @@ def test_workbook_has_the_same_numbers(written, wind):
         "operating",
         "operating (2)",
         "Decay tests",
-        "Versions",
         "Files",
     } <= set(book.sheetnames)
     rows = list(book["operating"].iter_rows(values_only=True))

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from itertools import product
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import numpy as np
+from scipy.optimize import isotonic_regression
 
 from fowtio.analysis.load_case_points import (
     OperatingPoints,
@@ -35,7 +37,8 @@ if TYPE_CHECKING:
 MAX_FREQUENCY = 3.0  # Hz; includes the second blade and tower modes of most turbines
 _PLATFORM_BAND = 0.15  # Hz; slower modes get their own panel
 _MIN_DAMPING = 0.01  # per cent, the lower end of the logarithmic axis
-_MARKERS: tuple[Marker, ...] = ("circle", "square", "diamond", "triangle")
+_RESONANT = 0.1  # damping ratio below which a crossing with a rotor harmonic is marked
+_LABEL_ROOM = 0.3  # of the range of speeds, to the right of the lines
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -183,8 +186,8 @@ def campbell_drawing(
         name="campbell",
         group="modes",
         title="Campbell diagram",
-        caption="Undamped natural frequencies and damping ratios in the fixed frame. Grey lines "
-        "are rotor harmonics. Lines connect modes of similar shape; they are dotted to standstill.",
+        caption="Undamped natural frequencies and damping ratios in the fixed frame. Lines connect "
+        "modes of similar shape; they are dotted to standstill. Grey bands are rotor harmonics.",
         figure=campbell_chart([diagram], axis, max_frequency),
     )
 
@@ -205,7 +208,7 @@ def campbell_chart(
     if not np.ptp(speeds):  # a single operating point
         speeds = np.array([max(speeds[0] - 2, 0.0), speeds[0] + 2])
     span = chart.linear_axis(speeds, zero=False, label=label, margin=0.03)
-    x = replace(span, high=span.high + 0.06 * (span.high - span.low))  # room for 1P, 3P and 6P
+    x = replace(span, high=span.high + _LABEL_ROOM * (span.high - span.low))
     names = list(dict.fromkeys(name for d in diagrams for name in _below(d, max_frequency)))
     slow = {name for d in diagrams for name in _below(d, _PLATFORM_BAND)}
     groups = {
@@ -213,32 +216,110 @@ def campbell_chart(
         "Structural modes": {name: k for k, name in enumerate(names) if name not in slow},
     }
     groups = {t: g for t, g in groups.items() if g} or {f"No modes below {max_frequency:g} Hz": {}}
-    width = chart.HALF if len(groups) > 1 else chart.FULL
-    panels = [Panel(title=t, x=x, plots=_plots(xs, g, x), width=width) for t, g in groups.items()]
-    return Chart(panels=panels)
+    panels = [
+        Panel(title=title, x=x, plots=_plots(xs, styles, x), width=chart.FULL)
+        for title, styles in groups.items()
+    ]
+    return Chart(panels=panels, columns=1)
 
 
 def _below(diagram: Campbell, limit: float) -> dict[str, int]:
-    """Return name and row of the modes that are below a frequency [Hz] at some point."""
-    return {n: k for k, n in enumerate(diagram.names) if np.nanmin(diagram.frequency_hz[k]) < limit}
+    """Return name and row of the modes that are below a frequency [Hz] at most points."""
+    typical = np.nanmedian(diagram.frequency_hz, axis=1)
+    return {name: k for k, name in enumerate(diagram.names) if typical[k] < limit}
 
 
 def _plots(xs: dict[Campbell, np.ndarray], styles: dict[str, int], x: Axis) -> list[Plot]:
     """Return the plots of frequency and damping of some modes, given with their style numbers."""
+    first = next(iter(xs))
     frequency = list(_curves(xs, styles, "frequency_hz", 1))
     damping = list(_curves(xs, styles, "damping_ratio", 100))
-    first, texts = next(iter(xs)), []
     at, hertz = _rotor_frequency(first, xs[first], x)
     shown = np.array([v for c in frequency for v in c.y])
     if not (shown < _PLATFORM_BAND).any():  # a harmonic above the highest mode matters too
         shown = np.append(shown, 2 * first.blades * hertz)
     y = chart.linear_axis(shown, label="Frequency [Hz]")
-    for order in (1, first.blades, 2 * first.blades):
-        if (visible := np.flatnonzero(order * hertz < 0.97 * y.high)).size:
-            frequency.insert(0, Curve(x=at, y=order * hertz, colour=chart.PALE, width=3.0))
-            k = visible[-1]
-            texts.append((at[k] + 0.045 * (x.high - x.low), order * hertz[k], f"{order}P"))
-    return [Plot(curves=frequency, y=y, height=340.0, texts=texts), _damping_plot(damping, x)]
+    orders = [n for n in (1, first.blades, 2 * first.blades) if (n * hertz < y.high).any()]
+    harmonics = [
+        Curve(x=at, y=n * hertz, label=f"{n}P", colour=chart.PALE, width=5.0) for n in orders
+    ]
+
+    rows = [first.names.index(name) for name in styles if name in first.names]
+    crossings = rotor_crossings(first, xs[first], rows, orders)
+    label = f"crossing of a harmonic, with less than {100 * _RESONANT:g} % of damping"
+    rings = _marks(*crossings.T, label, colour=chart.INK, marker="circle")
+    mode, point = np.nonzero(first.damping_ratio[rows] < -_MIN_DAMPING / 100)
+    unstable = [
+        _marks(xs[first][point], values[rows][mode, point], "negative damping", marker="triangle")
+        for values in (first.frequency_hz, 100 * first.damping_ratio)
+    ]
+    none = np.full(1, np.nan)
+    sources = [
+        _point_style(Curve(x=none, y=none, label=diagram.label, colour=chart.INK), number)
+        for number, diagram in enumerate(xs if len(xs) > 1 else ())
+    ]
+    zero = chart.horizontal_line(replace(x, high=max(xs[first])), 0.0, chart.GREY)
+    return [
+        _labelled([*harmonics, *frequency], [*sources, *rings, *unstable[0]], x, y),
+        _labelled(damping, [zero, *unstable[1]], x, _damping_axis(damping)),
+    ]
+
+
+def rotor_crossings(
+    diagram: Campbell, speeds: np.ndarray, rows: Sequence[int], orders: Sequence[int]
+) -> np.ndarray:
+    """Return speed and frequency (c, 2) where lightly damped modes cross rotor harmonics.
+
+    The modes are `rows` of the diagram. They are linear between the `speeds` (p,) of its points.
+    """
+    turning = [k for k in np.argsort(speeds) if abs(diagram.rotor_speed[k]) > STANDSTILL]
+    rotor = np.abs(diagram.rotor_speed[turning]) / (2 * np.pi)
+    crossings = []
+    for row, order in product(rows, orders):
+        frequency = diagram.frequency_hz[row, turning]
+        line = np.stack([speeds[turning], frequency, diagram.damping_ratio[row, turning]], axis=1)
+        gap = frequency - order * rotor
+        for k in np.flatnonzero(gap[:-1] * gap[1:] < 0):
+            crossings.append(line[k] + (line[k + 1] - line[k]) * gap[k] / (gap[k] - gap[k + 1]))
+    return np.reshape([point[:2] for point in crossings if point[2] < _RESONANT], (-1, 2))
+
+
+def _marks(
+    x: np.ndarray, y: np.ndarray, label: str, marker: Marker, colour: str = chart.ORANGE
+) -> list[Curve]:
+    """Return large open markers, or no curve and no entry in the legend if there is no point."""
+    marks = Curve(x=x, y=y, label=label, colour=colour, marker=marker, hollow=True, width=13.0)
+    return [marks] if len(x) else []
+
+
+def _labelled(curves: list[Curve], marks: list[Curve], x: Axis, y: Axis) -> Plot:
+    """Return a plot whose lines have their labels at the right end, instead of in the legend."""
+    ends = []
+    for curve in curves:
+        visible = np.flatnonzero((curve.y >= y.low) & (curve.y <= y.high))
+        if curve.label and visible.size:
+            last = visible[curve.x[visible].argmax()]
+            ends.append((curve.y[last], curve.x[last], curve))
+    ends.sort(key=lambda end: end[0])
+    height = max(200.0, 1.8 * chart.LINE_HEIGHT * len(ends))
+
+    # The least displacement that keeps the labels a line apart is an isotonic regression.
+    spacing = chart.LINE_HEIGHT / height * (np.arange(len(ends)) + 0.5)
+    wanted = y.position([end[0] for end in ends])
+    shift = isotonic_regression(wanted - spacing).x
+    levels = y.value(spacing + np.clip(shift, 0.0, 1 - chart.LINE_HEIGHT / height * len(ends)))
+    start = x.low + (x.high - x.low) / (1 + 0.92 * _LABEL_ROOM)
+    leaders = [
+        Curve(x=np.array([at, start]), y=np.array([value, level]), colour=curve.colour, width=0.5)
+        for (value, at, curve), level in zip(ends, levels, strict=True)
+    ]
+    return Plot(
+        curves=[*leaders, *(replace(curve, label="") for curve in curves), *marks],
+        y=y,
+        height=height,
+        texts=[(start, level, end[2].label) for end, level in zip(ends, levels, strict=True)],
+        left_aligned=True,
+    )
 
 
 def _rotor_frequency(diagram: Campbell, at: np.ndarray, x: Axis) -> tuple[np.ndarray, np.ndarray]:
@@ -252,35 +333,33 @@ def _rotor_frequency(diagram: Campbell, at: np.ndarray, x: Axis) -> tuple[np.nda
     return grid, np.interp(grid, at, hertz)
 
 
-def _damping_plot(curves: list[Curve], x: Axis) -> Plot:
-    """Return a logarithmic plot if all modes are damped and differ widely, else a linear one."""
-    values, label = (
-        np.array([v for c in curves for v in c.y if np.isfinite(v)]),
-        "Damping ratio [%]",
-    )
+def _damping_axis(curves: list[Curve]) -> Axis:
+    """Return a logarithmic axis if all modes are damped and differ widely, else a linear one."""
+    values = np.array([v for curve in curves for v in curve.y if np.isfinite(v)])
+    label = "Damping ratio [%]"
     if values.size and _MIN_DAMPING < values.min() < values.max() / 20:
-        y = Axis(low=values.min() / 1.4, high=values.max() * 1.4, log=True, label=label)
-        return Plot(curves=curves, y=y, height=220.0)
-    zero, y = chart.horizontal_line(x, 0.0, chart.GREY), chart.linear_axis([-0.1, *values])
-    return Plot(curves=[zero, *curves], y=replace(y, label=label), height=220.0)
+        return Axis(low=values.min() / 1.4, high=values.max() * 1.4, log=True, label=label)
+    return chart.linear_axis([-0.1, *values], label=label)
 
 
 def _curves(
     xs: dict[Campbell, np.ndarray], styles: dict[str, int], field: str, factor: float
 ) -> Iterator[Curve]:
     """Yield lines for the first diagram and open markers for the others, in the same colours."""
-    first, none = next(iter(xs)), np.full(1, np.nan)
+    named = set()
     for number, (diagram, x) in enumerate(xs.items()):
         for name in (name for name in styles if name in diagram.names):
-            k, y = styles[name], factor * getattr(diagram, field)[diagram.names.index(name)]
-            line = Curve(x=x, y=y, label=dof_label(name), **chart.line_style(k))
-            marker = _MARKERS[k // len(chart.COLOURS) % len(_MARKERS)]
-            size = 4.5 + 3 * number
-            yield replace(line, marker=marker, width=size, hollow=number > 0, dash=chart.SOLID)
-            if diagram is first:
+            y = factor * getattr(diagram, field)[diagram.names.index(name)]
+            line = Curve(x=x, y=y, colour=chart.line_style(styles[name])["colour"])
+            label = "" if name in named else dof_label(name)
+            named.add(name)
+            yield replace(_point_style(line, number), label=label)
+            if not number:
                 turning = np.where(np.abs(diagram.rotor_speed) > STANDSTILL, y, np.nan)
                 yield replace(line, dash=chart.DOTTED, width=0.8)
-                yield replace(line, y=turning, dash=chart.SOLID, width=1.2)
-    for number, diagram in enumerate(xs if len(xs) > 1 else ()):
-        key = Curve(x=none, y=none, label=diagram.label, colour=chart.INK)
-        yield replace(key, marker="circle", hollow=True, width=4.5 + 3 * number) if number else key
+                yield replace(line, y=turning)
+
+
+def _point_style(curve: Curve, number: int) -> Curve:
+    """Return a curve with the markers of a diagram: dots for the first, growing rings after it."""
+    return replace(curve, marker="circle", hollow=number > 0, width=4.0 + 3 * number)

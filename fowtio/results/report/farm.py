@@ -70,7 +70,6 @@ def farm_document(results: FarmResults, name: str) -> Document:
             Section("Natural periods", [periods]),
             *(_load_case_section(item, results) for item in loads),
             Section("Assumptions", [Bullets("", _assumptions(results))]),
-            Section("Settings", [tables.settings_table(results.settings)]),
         ],
         sheets=[
             ("Key figures", summary[:1]),
@@ -78,6 +77,7 @@ def farm_document(results: FarmResults, name: str) -> Document:
             ("Natural periods", [periods]),
             ("Tensions", summary[1:]),
             ("Statistics", [table for item in loads for table in _statistics(item)]),
+            ("Settings", [tables.settings_table(results.settings)]),
         ],
         drawings=lambda: farm_drawings(results),
     )

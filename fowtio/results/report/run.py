@@ -182,28 +182,19 @@ def _drawings(results: StudyResults) -> Iterator[Drawing]:
 
 
 def _sections(results: StudyResults) -> list[Section]:
+    """Return the sections of the report; the workbook has the further tables."""
     loads = results.loads
-    first, *others = (tables.contributions(results, p) for p in results.points)
+    periods = [tables.natural_periods(results), tables.damping_with_drag(loads)]
     assumptions = Bullets("Assumptions", tables.assumptions(results))
-    periods = [
-        tables.natural_periods(results),
-        tables.published_periods(results),
-        tables.damping_with_drag(loads),
-        tables.mean_offsets(results),
-        tables.rotor_operation(loads),
-    ]
     return [
-        Section(
-            "Model",
-            [Figures(group="system"), _description(results), first, assumptions],
-            fold=[*others, *(tables.subtracted_parts(results, p) for p in results.points)],
-        ),
-        Section("Natural periods and mean offsets", periods),
-        Section("Transfer functions", [Figures(group="rao")]),
+        Section("Response amplitude operators", [Figures(group="rao")]),
+        Section("Natural periods", periods),
         *map(_load_case_section, loads),
         Section("Moorings", [tables.mooring_tensions(results, loads), cable_table(loads)]),
-        Section("Hull", [Figures(group="hull")]),
-        Section("Settings", [tables.settings_table(results.settings)]),
+        Section(
+            "Model",
+            [Figures(group="system"), _description(results), Figures(group="hull"), assumptions],
+        ),
         Section("Conventions and units", [Bullets("", _CONVENTIONS)]),
     ]
 

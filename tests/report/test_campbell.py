@@ -1,0 +1,49 @@
+"""The marks and labels of a Campbell diagram whose modes are known."""
+
+import numpy as np
+import pytest
+
+from fowtio.report.chart import LINE_HEIGHT
+from fowtio.results.report.campbell import Campbell, campbell_chart
+
+RPM = np.array([0.0, 6.0, 9.0, 12.0])
+
+
+def structural_plots(frequencies, damping):
+    diagram = Campbell(
+        label="known",
+        blades=3,
+        wind_speed=np.full(4, np.nan),
+        rotor_speed=RPM * np.pi / 30,
+        names=("tower_fa1", "tower_ss1"),
+        frequency_hz=np.outer(frequencies, np.ones(4)),
+        damping_ratio=np.array(damping),
+        mac=np.ones((2, 4)),
+    )
+    return campbell_chart([diagram], "rotor").panels[0].plots
+
+
+def marks(plot, word):
+    return [np.column_stack([c.x, c.y]) for c in plot.curves if word in c.label]
+
+
+def test_only_a_lightly_damped_mode_has_its_crossing_marked():
+    """3P reaches 0.4 Hz at 8 rpm, and 0.5 Hz at 10 rpm."""
+    frequency, _ = structural_plots([0.5, 0.4], [4 * [0.3], 4 * [0.01]])
+    (crossings,) = marks(frequency, "crossing")
+    assert crossings == pytest.approx(np.array([[8.0, 0.4]]))
+    assert not marks(frequency, "negative")
+
+
+def test_negative_damping_is_marked_in_both_plots():
+    frequency, damping = structural_plots([1.5, 1.4], [[0.01, 0.01, -0.02, 0.0], 4 * [0.01]])
+    assert marks(frequency, "negative")[0] == pytest.approx(np.array([[9.0, 1.5]]))
+    assert marks(damping, "negative")[0] == pytest.approx(np.array([[9.0, -2.0]]))
+
+
+def test_the_labels_of_equal_modes_do_not_overlap():
+    for plot in structural_plots([0.4, 0.4], [4 * [0.01], 4 * [0.01]]):
+        pixels = plot.y.position([y for _, y, _ in plot.texts]) * plot.height
+        assert {"Tower fore-aft 1", "Tower side-side 1"} <= {text for *_, text in plot.texts}
+        assert np.diff(pixels).min() > LINE_HEIGHT - 1e-9
+        assert 0 < pixels.min() < pixels.max() < plot.height
