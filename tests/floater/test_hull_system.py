@@ -3,7 +3,6 @@ them.
 """
 
 import json
-from dataclasses import replace
 
 import numpy as np
 import pytest
@@ -11,10 +10,12 @@ import pytest
 import fowtio
 from fowtio.design.bem.database import bundled_path, read_database
 from fowtio.design.bem.sources import database_coefficients
-from fowtio.design.floater.deck_writer import floater_plan, write_deck
+from fowtio.design.floater.deck_writer import write_study
 from fowtio.design.floater.examples import start_study
+from fowtio.design.floater.model import model_of
 from fowtio.design.floater.turbine import (
     MATRICES,
+    tabulated_turbine,
     ten_megawatt,
     ten_megawatt_floater,
     turbine_folder,
@@ -79,9 +80,11 @@ def optimum(name):
 def write_semi(semi, folder, hydro, wind_speeds=(11.4, 25.0)):
     sea = {"spectrum": "jonswap", "significant_height": 4.0, "peak_period": 9.0}
     cases = [{"name": f"U{u:g}", "wind_speed": u, "turbulence": "B", **sea} for u in wind_speeds]
-    plan = floater_plan(semi, hydro, "dtu10mw", "semi", "a test")
-    options = {"turbine": turbine_folder() / MATRICES}
-    return write_deck(replace(plan, cases=cases, options=options), folder)
+    model = model_of(semi, hydro, tabulated_turbine(STANDARD_GRAVITY))
+    values = {"turbine": turbine_folder() / MATRICES, "dofs": "7", "states": cases}
+    study = folder / "semi.fowt"
+    write_study(model, semi.hull, "dtu10mw", study, title="a test", hull_text="", values=values)
+    return study
 
 
 def semi_hydro(semi, database=None):

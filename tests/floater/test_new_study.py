@@ -10,6 +10,7 @@ from fowtio.analysis.operating_point import operating_points
 from fowtio.design.bem.quick import quick_coefficients
 from fowtio.design.floater.from_hull import new_study
 from fowtio.design.floater.report import write_examples
+from fowtio.design.floater.turbine import TURBINES as TURBINE_NAMES
 from fowtio.design.floater.turbine import read_turbine
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.deck.deck import read_deck
@@ -23,6 +24,7 @@ from model.hydro.coefficients import excitation_at, radiation_at
 from model.sizing.lines import state_under_thrust
 from model.sizing.station_keeping import DYNAMICS, catenary_mooring
 from model.turbine.aero.performance import rotor_derivatives, rotor_performance
+from model.values import differences, fingerprint
 
 DEPTHS = {"spar": 320.0, "semi": 200.0, "semi_pontoons": 200.0, "barge": 150.0, "tlp": 200.0}
 TURBINES = {"semi_pontoons": "iea15mw"}
@@ -84,6 +86,39 @@ def test_natural_periods_are_those_reported(made, kind, mode, period, tolerance)
     modes = model.points[0].modes
     found = 2 * np.pi / modes.frequency[modes.names.index(mode)]
     assert found == pytest.approx(period, rel=tolerance)
+
+
+@pytest.mark.parametrize("kind", DEPTHS)
+def test_the_deck_gives_the_periods_and_statistics_of_its_model(made, kind):
+    """The files have at least six digits, and the drag is iterated to 1e-4."""
+    models = made[kind].model(), fowtio.build(made[kind].study)
+    sea = fowtio.SeaState(significant_height=4.0, peak_period=9.0, heading=np.radians(30.0))
+    case = fowtio.LoadCase(name="waves", wind_speed=0.0, turbulence=None, sea=sea)
+    direct, read = (fowtio.analyse(model, [case], fowtio.Settings())[0] for model in models)
+    assert read.point.modes.names == direct.point.modes.names
+    assert read.point.modes.frequency == pytest.approx(direct.point.modes.frequency, rel=1e-4)
+    assert read.statistics.names == direct.statistics.names
+    assert read.statistics.std == pytest.approx(direct.statistics.std, rel=1e-3)
+    size = np.abs(direct.statistics.mean) + direct.statistics.std
+    assert (np.abs(read.statistics.mean - direct.statistics.mean) <= 1e-3 * size).all()
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("name", TURBINE_NAMES)
+def test_the_deck_has_the_turbine_of_its_model(tmp_path, name):
+    """`read_turbine` reads single files, and assumes what the rest of an exported deck says."""
+    write_examples(tmp_path)
+    new = new_study(tmp_path / "semi_pontoons.toml", tmp_path / "study", turbine=name, depth=200.0)
+    direct, read = new.model(), fowtio.build(new.study)
+    parts = ("nacelle", "rotor", "blade", "drivetrain", "yaw_bearing", "aerodynamics", "dampers")
+    conditions = ("dofs", "standstill", "locked_offset", "air_density", "shear", "options")
+    for part in (*parts, *conditions):
+        assert differences(getattr(direct, part), getattr(read, part), part) == []
+    assert read.tower.modes == pytest.approx(direct.tower.modes, abs=1e-9)
+    # Only the paths of the copied files differ.
+    assert differences(*direct.turbines, *read.turbines) == ["table.source"]
+    controller = replace(read.controller, source=direct.controller.source)
+    assert fingerprint(controller) == fingerprint(direct.controller)
 
 
 def test_check_has_the_turbine_in_operation_as_it_runs(made):

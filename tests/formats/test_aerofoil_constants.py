@@ -4,17 +4,17 @@ import numpy as np
 import openfast_samples as samples
 
 import fowtio
-from fowtio.formats.deck.aerodyn import read_aerodynamics, read_unsteady_aerofoils
+from fowtio.formats.deck.aerodyn import read_aerodynamics
 
 
 def test_the_reader_selects_model_sections_and_constants(tmp_path):
     folder = samples.copy_deck(tmp_path / "deck").parent
     aerodyn, aerofoil = folder / "AeroDyn.dat", folder / "Airfoil_NACA64.dat"
     deck = fowtio.read_deck(folder / "operating.fst")
-    assert read_unsteady_aerofoils(deck) is None
+    assert read_aerodynamics(deck).unsteady is None
 
     samples.set_value(aerodyn, "UA_Mod", "3")
-    unsteady = read_unsteady_aerofoils(deck)
+    unsteady = read_aerodynamics(deck).unsteady
     assert not unsteady.active[0]  # a cylinder
     assert unsteady.active[-1]
 
@@ -30,6 +30,6 @@ def test_the_reader_selects_model_sections_and_constants(tmp_path):
     assert unsteady.zero_lift_angle[-1] == np.radians(-4)
 
     samples.replace(aerodyn, " UA_Mod ", " UAMod\n2 AFAeroMod ")
-    assert read_unsteady_aerofoils(deck).model == 3
+    assert read_aerodynamics(deck).unsteady.model == 3
     samples.set_value(aerodyn, "AFAeroMod", "1")
-    assert read_unsteady_aerofoils(deck) is None
+    assert read_aerodynamics(deck).unsteady is None

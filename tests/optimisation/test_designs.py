@@ -88,13 +88,15 @@ def model():
 )
 def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, changes):
     model = design_model(name, **changes)
-    designs = DESIGNS + [0, 0, 0, 0, 40 * (name == "sardinia")]
-    if model.study.hull is not None:  # not the reference, from which the turbine is read
+    # The first design is compared; a second one makes the search use a batch where it can.
+    designs = DESIGNS[:2] + [0, 0, 0, 0, 40 * (name == "sardinia")]
+    if model.study.hull is not None:
         sizes = model.reference().dimensions
         designs = np.array([list((sizes | {"draft": 1.1 * sizes["draft"]}).values())])
     study = fowtio.load(model.export("best", designs[0], tmp_path / "best"))
     assert study.settings == model.settings
-    results = fowtio.analyse(fowtio.build(study), study.states[1:], study.settings)
+    exported = fowtio.build(study)
+    results = fowtio.analyse(exported, study.states[1:], study.settings)
     expected = {
         f"{quantity}:{result.case.name}": getattr(
             result.all_statistics.select(names.split()), kind
@@ -102,7 +104,7 @@ def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, c
         for quantity, (names, kind) in REPORTED.items()
         for result in results
     }
-    lifetime = fowtio.fatigue_study(study, states=study.states[1:])
+    lifetime = fowtio.fatigue_study(exported, states=study.states[1:])
     dels = dict(zip(lifetime.design.channels, lifetime.design.equivalent, strict=True))
     expected["damage"] = lifetime.tower.total.max()
     expected["equivalent_moment"] = dels["TwrBsMxyt"]
@@ -129,8 +131,9 @@ def test_a_design_in_a_batch_equals_the_design_alone(case, line_dynamics):
 
 def test_a_parked_rotor_in_wind_is_not_batched(model):
     """Its wind loads depend on the heel of each design."""
-    assert can_batch(model.template, RATED, model.settings)
-    assert not can_batch(model.template, STORM, model.settings)
+    floater = model.design(DESIGNS[0]).model
+    assert can_batch(floater, RATED, model.settings)
+    assert not can_batch(floater, STORM, model.settings)
 
 
 def test_the_studies_of_the_source_use_dirlik():

@@ -64,15 +64,14 @@ def surge_peak(design: Design, depth: float) -> float:
     Long waves move the water with the acceleration g k, so the force in surge goes with the
     wavenumber.
     """
-    plan, size = design.foundation.plan(), list(design.dimensions.values())[:3]
-    omega, gravity = plan.hydro.omega, plan.hydro.gravity
-    force = interpolate(read_database(), size, omega, plan.hydro.heading, depth=np.inf).excitation[
-        0
-    ]
+    hydro = design.model.hydro
+    omega, gravity = hydro.omega, hydro.gravity
+    size = list(design.dimensions.values())[:3]
+    force = interpolate(read_database(), size, omega, hydro.heading, depth=np.inf).excitation[0]
     deep, here = (wavenumber(omega, h, gravity) for h in (np.inf, depth))
     force[..., [0, 4]] *= (here / deep)[:, None]
-    plan = replace(plan, hydro=replace(plan.hydro, excitation=force))
-    foundation = replace(design.foundation, plan=lambda: plan)
+    model = replace(design.model, hydro=replace(hydro, excitation=force))
+    foundation = replace(design.foundation, model=lambda options: model)
     return replace(design, foundation=foundation).value("surge_peak:parked")
 
 

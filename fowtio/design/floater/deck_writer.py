@@ -1,4 +1,4 @@
-"""Writer of an OpenFAST deck and a study file for a hull with its moorings and turbine.
+"""Export of a designed floater's `Model` as an OpenFAST deck with a study file.
 
 The files of the bundled example serve as the form; values and tables are replaced by name.
 """
@@ -6,15 +6,15 @@ The files of the bundled example serve as the form; values and tables are replac
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
 import numpy as np
 
+from fowtio.analysis.model import Model
 from fowtio.atomic import copy_path, inside, write_file
+from fowtio.design.floater.model import drag_cylinders
 from fowtio.design.floater.turbine import TURBINES, read_turbine
-from fowtio.errors import ModelError
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.mooring.map import write_map
 from fowtio.formats.mooring.moordyn import write_moordyn
@@ -23,10 +23,8 @@ from fowtio.resources import case_folder
 from fowtio.study.forms.writing import form_text
 from fowtio.study.study_file import STUDY_FILE
 from model.dynamics.rigid_body import RigidBody
-from model.hydro.coefficients import HydroCoefficients
 from model.mooring.system import MooringSystem
-from model.sizing.floater import MooredHull
-from model.sizing.hull import Member
+from model.sizing.hull import Hull, Member
 from model.sizing.rope_moorings import SEGMENT
 
 _MAX_SEGMENTS = 20  # of a line in MoorDyn
@@ -38,127 +36,97 @@ WHITE_NOISE = {  # the first load case of a study; 2 m²/Hz over 0.195 Hz
     "significant_height": 1.766352,
     "peak_period": None,
 }
-OPERATION = ("ServoDyn.dat", "DISCON.IN", "rotor.txt", "AeroDyn*.dat", "Airfoil*.dat")
+_TURBINE_FILES = (
+    "ElastoDyn_Blade.dat",
+    "ServoDyn.dat",
+    "DISCON.IN",
+    "rotor.txt",
+    "AeroDyn*.dat",
+    "Airfoil*.dat",
+)
 _RUNNING = "FlapDOF1 FlapDOF2 EdgeDOF GenDOF TwFADOF1 TwFADOF2 TwSSDOF1 TwSSDOF2"
 
 
-@dataclass(frozen=True, eq=False, kw_only=True)
-class DeckPlan:
-    """What the deck and the study of a floating hull hold.
+def write_study(
+    model: Model,
+    hull: Hull,
+    turbine: str,
+    path: Path,
+    *,
+    title: str,
+    hull_text: str,
+    values: Mapping[str, Any],
+) -> None:
+    """Write a study file and, in the folder "input" beside it, the deck of `write_deck`.
 
-    Attributes
+    Parameters
     ----------
-    name, title : str
-        File name without suffix, and what the hull is.
-    turbine : str
-        A key of TURBINES.
-    platform : RigidBody
-        The platform without turbine.
-    members : sequence of Member
-        Cylinders with drag.
-    added_stiffness : (6, 6) array, optional
-        Of HydroDyn.
-    tower_modes : (4, 5) array, optional
-        Coefficients of x² ... x⁶ in the order of TOWER_MODES; by default those of the turbine.
-    cases : sequence of dict
-        The load cases beside white noise, as rows of the study file by key.
-    options : mapping
-        Further values of the study file by key.
-    operating : bool
-        Whether the deck has aerodynamics and the turbine's controller.
-    hull_file : Path, optional
-        Copied beside the study, for hulls that the members do not show.
+    title : str
+        Says what the hull is.
+    hull_text : str
+        Is written beside the study as "hull.toml".
+    values : mapping
+        Of the study file, by key. A load case in white noise is added to its "states".
     """
-
-    name: str
-    title: str
-    turbine: str
-    platform: RigidBody
-    hydro: HydroCoefficients
-    members: Sequence[Member]
-    mooring: MooringSystem
-    added_stiffness: np.ndarray | None = None
-    tower_modes: np.ndarray | None = None
-    cases: Sequence[dict] = ()
-    options: Mapping[str, Any] = field(default_factory=dict)
-    operating: bool = False
-    hull_file: Path | None = None
-
-
-def floater_plan(
-    floater: MooredHull, hydro: HydroCoefficients, turbine: str, name: str, title: str
-) -> DeckPlan:
-    """Return the plan with the mass, drag members and moorings of a floater."""
-    return DeckPlan(
-        name=name,
-        title=title,
-        turbine=turbine,
-        platform=floater.body,
-        hydro=hydro,
-        members=[_cylindrical(m) for m in floater.hull.members if not m.hole],
-        mooring=floater.mooring,
-    )
-
-
-def _cylindrical(member: Member) -> Member:
-    """Replace a rectangular column by its wetted inscribed cylinder with the same drag."""
-    if member.sides is None or not member.upright:
-        return member
-    ratio = member.diameter / min(member.sides)
-    return replace(
-        member.wetted(),
-        diameter=min(member.sides),
-        end_diameter=None,
-        drag=member.drag * ratio,
-        axial_drag=member.axial_drag * ratio**2,
-    )
-
-
-def write_deck(plan: DeckPlan, folder: str | Path) -> Path:
-    """Write deck, coefficients and study of a hull.
-
-    Returns
-    -------
-    Path
-        The study file.
-    """
-    folder = Path(folder)
-    inputs = inside(folder, "input")
-    write_wamit(plan.hydro, inside(inputs, "hydro", plan.name))
-    form = case_folder("oc4_deepcwind") / "input"
-    own = case_folder(TURBINES[plan.turbine][0]) / "input"
-    patterns = (
-        "ElastoDyn_Blade.dat",
-        "ElastoDyn_Tower.dat",
-        *(OPERATION if plan.operating else ()),
-    )
-    for file in (file for pattern in patterns for file in own.glob(pattern)):
-        copy_path(file, inputs / file.name)
-    for name in ("SeaState.dat", "InflowWind.dat"):
-        copy_path(form / name, inputs / name)
-    if plan.tower_modes is not None:
-        tower = (own / "ElastoDyn_Tower.dat").read_text()
-        write_file(inputs / "ElastoDyn_Tower.dat", _with_modes(tower, plan.tower_modes))
-    write_file(inputs / "ElastoDyn.dat", _elastodyn(plan, (own / "ElastoDyn.dat").read_text()))
-    write_file(inputs / "HydroDyn.dat", _hydrodyn(plan, (form / "HydroDyn.dat").read_text()))
-    main = (form / ("operating.fst" if plan.operating else "oc4.fst")).read_text()
-    water = {
-        "WtrDpth": plan.mooring.depth,
-        "WtrDens": plan.mooring.density,
-        "Gravity": plan.mooring.gravity,
+    title = f"{TURBINES[turbine][1]} on {title}"
+    deck = Path("input", f"{path.stem}.fst")
+    write_deck(model, hull, turbine, inside(path.parent, "input") / deck.name, title)
+    cases = values["states"]
+    if all(row["name"] != WHITE_NOISE["name"] for row in cases):
+        cases = [WHITE_NOISE, *cases]
+    contents = {
+        "deck": deck,
+        "low_frequency_excitation": model.options.low_frequency_excitation,
+        **values,
+        "states": cases,
     }
-    values = {name: f"{value:g}" for name, value in water.items()}
-    main = set_values(
-        main, values | _write_moorings(plan.mooring, inputs) | {"EDFile": '"ElastoDyn.dat"'}
-    )
-    turbine = "with its controller" if plan.operating else "parked"
-    title = f"{TURBINES[plan.turbine][1]} on {plan.title}, {turbine}, JONSWAP sea"
-    write_file(inputs / f"{plan.name}.fst", _titled(main, title))
-    study = folder / f"{plan.name}.fowt"
-    write_file(study, _study(plan))
-    if plan.hull_file:
-        copy_path(plan.hull_file, inside(folder, "hull.toml"))
-    return study
+    if hull.family == "barge":  # the drawings need its hull file; the deck has only a cylinder
+        contents["hull"] = Path("hull.toml")
+    write_file(path, form_text(STUDY_FILE, title, contents))
+    write_file(path.with_name("hull.toml"), hull_text)
+
+
+def write_deck(model: Model, hull: Hull, turbine: str, path: Path, title: str) -> None:
+    """Write the deck of a model of `model_of`, with the turbine in operation.
+
+    Platform, tower modes, coefficients, moorings and water are those of the model.
+
+    Parameters
+    ----------
+    hull : Hull
+        Gives HydroDyn's members, of which a model keeps only the drag elements.
+    turbine : str
+        A key of TURBINES. The files of its blades, aerodynamics and controller are copied.
+    path : Path
+        Primary file; the other files are written beside it.
+    """
+    folder = path.parent
+    write_wamit(model.hydro, inside(folder, "hydro", path.stem))
+    form = case_folder("oc4_deepcwind") / "input"
+    of_turbine = case_folder(TURBINES[turbine][0]) / "input"
+    for pattern in _TURBINE_FILES:
+        for file in of_turbine.glob(pattern):
+            copy_path(file, folder / file.name)
+    for name in ("SeaState.dat", "InflowWind.dat"):
+        copy_path(form / name, folder / name)
+
+    tower = (of_turbine / "ElastoDyn_Tower.dat").read_text()
+    write_file(folder / "ElastoDyn_Tower.dat", _with_modes(tower, model.tower.modes))
+    elastodyn = _elastodyn(model.platform, turbine, (of_turbine / "ElastoDyn.dat").read_text())
+    write_file(folder / "ElastoDyn.dat", _titled(elastodyn, f"{title}, in operation"))
+    hydrodyn = _hydrodyn(model, hull, path.stem, (form / "HydroDyn.dat").read_text())
+    write_file(folder / "HydroDyn.dat", _titled(hydrodyn, f"{title}: potential flow and drag"))
+
+    assert model.mooring is not None
+    values = {
+        "WtrDpth": f"{model.depth:g}",
+        "WtrDens": f"{model.density:g}",
+        "Gravity": f"{model.gravity:g}",
+        "EDFile": '"ElastoDyn.dat"',
+        **_write_moorings(model.mooring, folder),
+    }
+    main = set_values((form / "operating.fst").read_text(), values)
+    write_file(path, _titled(main, f"{title}, with its controller, JONSWAP sea"))
 
 
 def _write_moorings(mooring: MooringSystem, folder: Path) -> dict[str, str]:
@@ -200,8 +168,9 @@ def _with_modes(text: str, modes: np.ndarray) -> str:
     )
 
 
-def _elastodyn(plan: DeckPlan, text: str) -> str:
-    body = plan.platform
+def _elastodyn(body: RigidBody, turbine: str, text: str) -> str:
+    """Return ElastoDyn's file of a parked turbine with another platform, and at rated speed."""
+    rated = read_turbine(turbine).schedule.rotor_speed.max()
     values = {
         "PtfmMass": _digits(body.mass),
         "PtfmCMxt": _digits(body.centre[0]),
@@ -209,32 +178,27 @@ def _elastodyn(plan: DeckPlan, text: str) -> str:
         "PtfmRIner": _digits(body.inertia[0, 0]),
         "PtfmPIner": _digits(body.inertia[1, 1]),
         "PtfmYIner": _digits(body.inertia[2, 2]),
+        "RotSpeed": f"{rated * 30 / np.pi:.2f}",
     }
-    how = "parked"
-    if plan.operating:
-        rated = read_turbine(plan.turbine).schedule.rotor_speed.max()
-        values |= dict.fromkeys(_RUNNING.split(), "True") | {
-            "RotSpeed": f"{rated * 30 / np.pi:.2f}"
-        }
-        how = "in operation"
-    return _titled(set_values(text, values), f"{TURBINES[plan.turbine][1]} on {plan.title}, {how}")
+    return set_values(text, values | dict.fromkeys(_RUNNING.split(), "True"))
 
 
-def _hydrodyn(plan: DeckPlan, text: str) -> str:
-    hydro = plan.hydro
-    if hydro.volume is None or hydro.heading is None:
-        raise ModelError("a deck needs coefficients with a displaced volume and wave excitation")
+def _hydrodyn(model: Model, hull: Hull, name: str, text: str) -> str:
+    """Return HydroDyn's file with the coefficients of this name and the members of a hull."""
+    hydro = model.hydro
+    assert hydro.heading is not None  # ensured by Model
+    assert hydro.volume is not None  # given by every source of a hull's coefficients
     text = set_values(
         text,
         {
-            "PotFile": f'"hydro/{plan.name}"',
+            "PotFile": f'"hydro/{name}"',
             "PtfmVol0": _digits(hydro.volume),
             "NExctnHdg": str(len(hydro.heading) - 1),
         },
     )
-    if plan.added_stiffness is not None:
-        text = set_matrix(text, "AddCLin", plan.added_stiffness)
-    joints, members, coefficients, sections, axial = _member_tables(plan.members)
+    if model.additional is not None:
+        text = set_matrix(text, "AddCLin", model.additional.stiffness)
+    joints, members, coefficients, sections, axial = _member_tables(drag_cylinders(hull))
     for count, rows in (
         ("NAxCoef", axial),
         ("NJoints", joints),
@@ -243,16 +207,16 @@ def _hydrodyn(plan: DeckPlan, text: str) -> str:
         ("NMembers", members),
     ):
         text = set_table(text, count, rows)
-    return _titled(text, f"{plan.title}: potential flow, strip drag on its members")
+    return text
 
 
-def _member_tables(plan_members: Sequence[Member]):
+def _member_tables(cylinders: Sequence[Member]):
     """Return HydroDyn's rows of joints, members, transverse drag, sections and axial drag."""
-    axial_values = sorted({m.axial_drag for m in plan_members} | {0.0})
-    ends = [m.diameters for m in plan_members]
+    axial_values = sorted({m.axial_drag for m in cylinders} | {0.0})
+    ends = [m.diameters for m in cylinders]
     diameters = sorted({diameter for pair in ends for diameter in pair})
     joints, members, coefficients = [], [], []
-    for k, m in enumerate(plan_members, start=1):
+    for k, m in enumerate(cylinders, start=1):
         for end, (point, coefficient) in enumerate(((m.start, m.axial_drag), (m.end, 0.0))):
             number = 2 * k - 1 + end
             location = " ".join(f"{_digits(v):>12}" for v in point)
@@ -273,17 +237,3 @@ def _member_tables(plan_members: Sequence[Member]):
         for k, v in enumerate(axial_values, start=1)
     ]
     return joints, members, coefficients, sections, axial
-
-
-def _study(plan: DeckPlan) -> str:
-    """Return the text of the study file."""
-    values = {
-        "deck": Path("input") / f"{plan.name}.fst",
-        "low_frequency_excitation": "hydrostatic",
-        **plan.options,
-    }
-    if plan.hull_file:
-        values["hull"] = Path("hull.toml")
-    has_noise = any(row["name"] == WHITE_NOISE["name"] for row in plan.cases)
-    values["states"] = list(plan.cases) if has_noise else [WHITE_NOISE, *plan.cases]
-    return form_text(STUDY_FILE, f"{TURBINES[plan.turbine][1]} on {plan.title}", values)

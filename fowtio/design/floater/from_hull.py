@@ -9,21 +9,24 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, inside, safe_name
 from fowtio.design.bem.quick import quick_coefficients
 from fowtio.design.bem.sources import HydroSource, bem_coefficients, database_coefficients
-from fowtio.design.floater.deck_writer import DeckPlan, floater_plan, write_deck
+from fowtio.design.floater.deck_writer import write_study
 from fowtio.design.floater.hull_moorings import (
     leg_length,
     leg_stiffness,
     propose_moorings,
     water_load,
 )
+from fowtio.design.floater.model import HULL_OPTIONS, model_of
 from fowtio.design.floater.turbine import Turbine, read_turbine
 from fowtio.errors import FowtioError, ModelError
 from fowtio.progress import entry_point, log
 from fowtio.study.hull.file import HullFile, read_hull
 from fowtio.study.site import Site, load_site
+from fowtio.study.study_file import Options
 from model.conventions import weight_stiffness
 from model.environment.metocean.bins import expected_sea
 from model.environment.metocean.contours import highest_sea, level_range, reliability_index
@@ -114,10 +117,10 @@ class NewStudy:
             )
         return tuple(notes)
 
-    @cached_property
-    def plan(self) -> DeckPlan:
-        """Contents of the deck, with the tower modes on this floater by finite elements."""
-        structure, legs = self.turbine.structure, leg_stiffness(self.moorings, self.legs)
+    def model(self, options: Options = HULL_OPTIONS) -> Model:
+        """Return the model, whose tower has the mode shapes on this floater by finite elements."""
+        structure = self.turbine.structure
+        legs = leg_stiffness(self.moorings, self.legs)
         shapes = bending_modes(
             structure.tower,
             rotor_nacelle(structure),
@@ -125,14 +128,9 @@ class NewStudy:
             platform_mass=self._mass,
             platform_stiffness=self.platform.stiffness + legs,
         )
-        file = self.hull
-        return replace(
-            floater_plan(self.platform, self.hydro, self.turbine.name, self.study.stem, file.title),
-            added_stiffness=legs,
-            tower_modes=with_modes(structure.tower, fit_polynomials(shapes)).modes,
-            operating=True,
-            hull_file=file.path.resolve() if file.kind == "barge" else None,
-        )
+        tower = with_modes(structure.tower, fit_polynomials(shapes))
+        turbine = replace(self.turbine, structure=replace(structure, tower=tower))
+        return model_of(self.platform, self.hydro, turbine, options, legs)
 
     @cached_property
     def _mass(self) -> np.ndarray:
@@ -203,7 +201,7 @@ def new_study(
     if folder.exists() and (not folder.is_dir() or set(folder.iterdir()) - resumable):
         raise FowtioError(f"{folder} exists and is not empty; name a new folder")
     location, machine = None if site is None else load_site(site), read_turbine(turbine)
-    cases = initial_cases(machine.rated_wind, machine.structure.hub_height, location)
+    cases = initial_cases(machine, location)
     depth = depth or (location.depth if location else None)
     log.info("ballast and moorings")
     new = propose_study(path, machine, depth, cases[1]["significant_height"], current=current)
@@ -216,7 +214,15 @@ def new_study(
         new = replace(new, source=partial(database_coefficients, **new.hull.water))
     with atomic_folder(folder) as temporary:
         log.info("hydrodynamic coefficients")
-        write_deck(replace(new.plan, cases=cases), temporary)
+        write_study(
+            new.model(),
+            new.platform.hull,
+            turbine,
+            temporary / new.study.name,
+            title=new.hull.title,
+            hull_text=new.hull.path.read_text(encoding="utf-8"),
+            values={"states": cases},
+        )
     return new
 
 
@@ -274,16 +280,12 @@ def propose_study(
     )
 
 
-def initial_cases(rated: float, hub_height: float, site: Site | None = None) -> list[dict]:
+def initial_cases(turbine: Turbine, site: Site | None) -> list[dict]:
     """Return load cases below, at and above rated wind, and a storm with the turbine parked.
 
     Parameters
     ----------
-    rated : float
-        Rated wind speed [m/s].
-    hub_height : float
-        [m]
-    site : Site, optional
+    site : Site or None
         Gives the expected sea of each wind speed, and wind and highest sea of 50 years.
 
     Returns
@@ -291,10 +293,10 @@ def initial_cases(rated: float, hub_height: float, site: Site | None = None) -> 
     list of dict
         Rows of a study file by key.
     """
-    speeds = np.round(rated * np.array(list(_OPERATION.values())), 1)
+    speeds = np.round(turbine.rated_wind * np.array(list(_OPERATION.values())), 1)
     seas, storm, turbulence = list(_SEAS), list(_STORM), site.turbulence if site else "B"
     if site is not None:
-        to_hub = replace(site, hub_height=hub_height).to_hub
+        to_hub = replace(site, hub_height=turbine.structure.hub_height).to_hub
         seas = list(zip(*expected_sea(site.model, to_hub, speeds), strict=True))
         beta = reliability_index(RETURN_PERIOD, site.state_duration)
         wind = level_range(site.model, beta)[1] * to_hub

@@ -1,4 +1,4 @@
-"""From a hull with its moorings to a `Model`, without writing a deck."""
+"""The `Model` of a designed floater with a bundled turbine."""
 
 from __future__ import annotations
 
@@ -7,59 +7,78 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.design.floater.deck_writer import DeckPlan
+from fowtio.design.floater.turbine import Turbine
+from fowtio.study.building.model import has_surface_drag, model_with, with_line_dynamics
+from fowtio.study.study_file import Options
+from model.hydro.coefficients import HydroCoefficients
 from model.hydro.strip.drag import drag_members, surface_drag
 from model.hydro.strip.inertia import drift_members
-from model.loads.sections import ExtraOutputs
-from model.mooring.system import usual_dynamics
-from model.sizing.hull import morison_members
+from model.sizing.floater import MooredHull
+from model.sizing.hull import Hull, Member, morison_members
+from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.contributions import additional_contribution
+
+HULL_OPTIONS = Options(low_frequency_excitation="hydrostatic")
+"""The options of a designed floater, unless its study sets others."""
 
 
 def model_of(
-    floater: DeckPlan,
-    turbine: Model,
-    *,
-    dynamic_lines: bool,
-    member_drift: bool,
-    air_gap_points: np.ndarray,
+    floater: MooredHull,
+    hydro: HydroCoefficients,
+    turbine: Turbine,
+    options: Options = HULL_OPTIONS,
+    legs: np.ndarray | None = None,
 ) -> Model:
-    """Return the model that `build` would read from the deck of a floater.
+    """Return the model of a turbine on a floater.
 
     Parameters
     ----------
-    turbine : Model
-        Supplies the turbine, its controller and the physical options. Its floater is replaced.
-    dynamic_lines : bool
-        Whether quasi-static mooring lines get the usual inertia and drag.
-    member_drift : bool
-        Whether second-order wave forces are estimated from the members of the hull.
-    air_gap_points : (k, 3) array
-        Points of the deck [m].
+    hydro : HydroCoefficients
+        Of the hull. They also give the water and gravity.
+    options : Options
+        As in a study file. Those of the rotor's loads and inflow have no effect.
+    legs : (6, 6) array, optional
+        Stiffness of the bridles in which the mooring lines end.
     """
-    hydro = floater.hydro
-    members = morison_members(floater.members)
-    mooring = floater.mooring
-    if dynamic_lines and mooring.dynamics is None:
-        dynamics = usual_dynamics(mooring.mass_per_length, mooring.diameter)
-        mooring = replace(mooring, dynamics=dynamics)
-    tower = turbine.tower
-    if floater.tower_modes is not None:  # the mode shapes depend on the mass of the floater
-        tower = replace(tower, modes=floater.tower_modes)
+    members = morison_members(drag_cylinders(floater.hull))
+    mooring, _ = with_line_dynamics(floater.mooring, options.line_dynamics)
     additional = None
-    if (legs := floater.added_stiffness) is not None and legs.any():
+    if legs is not None and legs.any():
         additional = additional_contribution(np.zeros(6), legs, 0 * legs, "mooring legs")
-    extras = ExtraOutputs(air_gap_points=tuple(map(tuple, air_gap_points)))
-    water = hydro.density, hydro.gravity, hydro.depth
-    return replace(
-        turbine,
-        platform=floater.platform,
-        tower=tower,
+    surface = None
+    if has_surface_drag(options):
+        surface = surface_drag(members, hydro.density, hydro.gravity, hydro.depth)
+    return model_with(
+        replace(turbine.structure, platform=floater.body, gravity=hydro.gravity),
+        options,
         hydro=hydro,
         drag=drag_members(members, hydro.density),
+        surface_drag=surface,
+        drift_members=drift_members(members, hydro) if options.wave_drift == "members" else None,
         mooring=mooring,
         additional=additional,
-        drift_members=drift_members(members, hydro) if member_drift else None,
-        surface_drag=turbine.surface_drag and surface_drag(members, *water),
-        options=replace(turbine.options, extras=extras),
+        aerodynamics=turbine.aerodynamics,
+        standstill=Parked(blade_pitch=0.0, azimuth=0.0),  # as in the turbines' ElastoDyn files
+        controller=turbine.controller,
+        turbines=(turbine.method,),
+        dofs=turbine.dofs,
+    )
+
+
+def drag_cylinders(hull: Hull) -> list[Member]:
+    """Return the members of a hull that have drag, as cylinders."""
+    return [_cylindrical(member) for member in hull.members if not member.hole]
+
+
+def _cylindrical(member: Member) -> Member:
+    """Replace a rectangular column by its wetted inscribed cylinder with the same drag."""
+    if member.sides is None or not member.upright:
+        return member
+    ratio = member.diameter / min(member.sides)
+    return replace(
+        member.wetted(),
+        diameter=min(member.sides),
+        end_diameter=None,
+        drag=member.drag * ratio,
+        axial_drag=member.axial_drag * ratio**2,
     )

@@ -8,15 +8,23 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.analysis.model import TurbineModel
+from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.tabulated import TabulatedTurbine
+from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
+from fowtio.formats.deck.aerodyn import aerodynamics_of
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.openfast.discon import Discon, read_discon
+from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.resources import case_folder
+from model.conventions import PLATFORM_DOFS, TOWER_FORE_AFT
 from model.sizing.floater import MooredHull, TurbineMass, float_hull
 from model.sizing.hull import Hull
 from model.sizing.lines import LineType, spread_mooring
+from model.turbine.aero.aerodynamics import Aerodynamics
 from model.turbine.aero.performance import (
     OperatingSchedule,
     RotorPerformance,
@@ -25,11 +33,15 @@ from model.turbine.aero.performance import (
     rotor_derivatives,
     rotor_performance,
 )
+from model.turbine.control.controller import RotorController
 from model.turbine.linearisation.table import TurbineTable, turbine_at
+from model.turbine.structure.blade import BLADE_DOFS
 from model.turbine.structure.matrices import rotor_nacelle
+from model.turbine.structure.tower import TOWER_MODES
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 
 _AIR_DENSITY = 1.225  # kg/m³
+_CONTROL_STEP = 0.05  # s; DT of an exported deck, at which OpenFAST calls the controller
 MATRICES = "turbine.json"
 TURBINES = {
     "nrel5mw": ("oc4_deepcwind", "NREL 5 MW"),
@@ -54,6 +66,12 @@ class Turbine:
         Steady operation from 6 to 25 m/s, with the controller's peak shaving.
     efficiency : float
         Electrical over aerodynamic power.
+    controller : RotorController or None
+        None for a turbine that is given by its matrices.
+    method : TurbineModel
+        Gives the equations of the turbine in operation.
+    dofs : tuple of str
+        Degrees of freedom of platform and turbine.
     """
 
     name: str
@@ -62,6 +80,10 @@ class Turbine:
     schedule: OperatingSchedule
     efficiency: float
     rotor: RotorPerformance
+    aerodynamics: Aerodynamics
+    controller: RotorController | None
+    method: TurbineModel
+    dofs: tuple[str, ...] = (*PLATFORM_DOFS, *TOWER_MODES, *BLADE_DOFS)
 
     @property
     def thrust(self) -> float:
@@ -107,6 +129,7 @@ def read_turbine(name: str) -> Turbine:
     assert discon.performance_file is not None  # true of the bundled controllers
     table = read_rotor_table(discon.performance_file)
     rotor = rotor_performance(table, structure.rotor.diameter / 2, _AIR_DENSITY)
+    hub_radius = read_input(folder / "ElastoDyn.dat").number("HubRad")
     return Turbine(
         name=name,
         structure=structure,
@@ -116,6 +139,9 @@ def read_turbine(name: str) -> Turbine:
         schedule=_schedule(discon, rotor),
         efficiency=discon.controller.torque.efficiency,
         rotor=rotor,
+        aerodynamics=aerodynamics_of(read_input(folder / "AeroDyn.dat"), hub_radius),
+        controller=discon.controller,
+        method=ControlledTurbine(table=table, control_step=_CONTROL_STEP),
     )
 
 
@@ -154,6 +180,18 @@ def turbine_folder() -> Path:
 def _table() -> TurbineTable:
     """Return the matrices of the DTU 10 MW turbine at all its operating points."""
     return read_turbine_table(turbine_folder() / MATRICES)
+
+
+@lru_cache
+def tabulated_turbine(gravity: float) -> Turbine:
+    """Return the DTU 10 MW turbine as the source thesis has it: by matrices with one tower mode."""
+    turbine = read_turbine("dtu10mw")
+    method = TabulatedTurbine(
+        points=tuple(TurbinePoint(matrices=matrices) for matrices in _table().turbines),
+        structure=replace(turbine.structure, gravity=gravity),
+        aerodynamics=turbine.aerodynamics,
+    )
+    return replace(turbine, controller=None, method=method, dofs=(*PLATFORM_DOFS, TOWER_FORE_AFT))
 
 
 @lru_cache

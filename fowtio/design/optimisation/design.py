@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field, fields, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 import numpy as np
@@ -13,8 +13,6 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.variants import analyse_designs, can_batch
-from fowtio.design.floater.deck_writer import DeckPlan
-from fowtio.design.floater.model import model_of
 from fowtio.design.floater.turbine import read_turbine
 from fowtio.errors import FowtioError
 from fowtio.lifetime.fatigue.results import FatigueSettings
@@ -22,13 +20,14 @@ from fowtio.lifetime.fatigue.study import tower_fatigue, tower_section
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.line_loads import mooring_loads
 from fowtio.study.optimisation import OptimisationStudy
+from fowtio.study.study_file import Options
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.frequencies import resonance_peak
-from model.hydro.coefficients import HydroCoefficients
 from model.loads.channels import MOTION_CHANNELS
 from model.loads.resultants import HEEL
+from model.loads.sections import ExtraOutputs
 from model.loads.statistics import Statistics, stack
 from model.mooring.system import MooringState, mooring_state
 from model.sizing.cost import CostItem, floater_cost, total_cost
@@ -47,14 +46,15 @@ class Foundation:
     line_kind : {"chain", "wire", "tendon", "taut", "semi_taut"}
     sections : tuple of LineSection
         Of one leg, from the anchor to the fairlead.
-    plan : callable
-        Computes the hydrodynamic coefficients, which a design that fails at rest does not need.
+    model : callable
+        Returns the model with some options. It computes the hydrodynamic coefficients, which a
+        design that fails at rest does not need.
     """
 
     floater: MooredHull
     line_kind: str
     sections: tuple[LineSection, ...]
-    plan: Callable[[], DeckPlan]
+    model: Callable[[Options], Model]
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -67,8 +67,6 @@ class Design:
     ----------
     dimensions : dict
         In the units of the optimisation file.
-    template : Model
-        Supplies the turbine and the physical options.
     results : dict
         By the name of the load case.
     """
@@ -76,7 +74,7 @@ class Design:
     study: OptimisationStudy
     dimensions: dict[str, float]
     foundation: Foundation
-    template: Model
+    options: Options
     settings: Settings
     results: dict[str, LoadCaseResult] = field(default_factory=dict, init=False)
     mean_moorings: dict[str, MooringState] = field(default_factory=dict, init=False)
@@ -95,20 +93,9 @@ class Design:
 
     @cached_property
     def model(self) -> Model:
-        """The model that `build` would read from the exported study."""
-        plan = self.foundation.plan()
-        member_drift = self.study.options["wave_drift"] == "members"
-        omega = 2 * np.pi * np.array(self.settings.frequencies)
-        if np.array_equal(plan.hydro.omega, omega) and not member_drift:
-            values = {f.name: getattr(plan.hydro, f.name) for f in fields(plan.hydro) if f.init}
-            plan = replace(plan, hydro=_OnGrid(**values))
-        return model_of(
-            plan,
-            self.template,
-            dynamic_lines=self.study.line_dynamics,
-            member_drift=member_drift,
-            air_gap_points=self.floater.hull.deck_points,
-        )
+        """The model, with the air gap at the deck among its channels."""
+        extras = ExtraOutputs(air_gap_points=tuple(map(tuple, self.floater.hull.deck_points)))
+        return self.foundation.model(replace(self.options, extras=extras))
 
     def analyse(self, cases: Sequence[LoadCase]) -> list[LoadCaseResult]:
         """Return the results of load cases of the study; see `fowtio.analyse` for the errors."""
@@ -209,20 +196,14 @@ class Design:
         return float(levelised_cost(cost, energy, study.cost.finance, study.years))
 
 
-class _OnGrid(HydroCoefficients):
-    """Coefficients that are given at the frequencies of the solver and need no refinement."""
-
-    @property
-    def refined(self) -> HydroCoefficients:
-        return self
-
-
 def analyse_together(designs: Sequence[Design], case: LoadCase) -> None:
     """Analyse designs as one batch where possible. The others are analysed on first use."""
     new = [design for design in designs if case.name not in design.results]
-    if len(new) < 2 or not can_batch(new[0].template, case, new[0].settings):
+    if len(new) < 2:
         return
     try:
+        if not can_batch(new[0].model, case, new[0].settings):
+            return
         results = analyse_designs([design.model for design in new], case, new[0].settings)
     except (ValueError, FowtioError):  # bisection isolates the designs without a solution
         analyse_together(new[::2], case)

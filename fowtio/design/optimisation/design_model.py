@@ -8,24 +8,23 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import Any, ClassVar
 
 import numpy as np
 
 from fowtio import __version__
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, safe_name, write_file
 from fowtio.design.bem.sources import HEADINGS
-from fowtio.design.floater.deck_writer import DeckPlan, write_deck
+from fowtio.design.floater.deck_writer import write_study
+from fowtio.design.floater.model import HULL_OPTIONS
+from fowtio.design.floater.turbine import read_turbine
 from fowtio.design.optimisation.design import Design, Foundation, fatigue_settings
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.study import FatigueStudy
-from fowtio.study.building.model import build
 from fowtio.study.load_cases import load_case_row
 from fowtio.study.optimisation import SEARCH_SETTINGS, OptimisationStudy
-from fowtio.study.study_file import load
+from fowtio.study.study_file import Options
 from model.dynamics.excitation import wave_headings
 from model.dynamics.settings import Settings
 from model.sizing.hull import Hull
@@ -93,23 +92,26 @@ class DesignModel(ABC):
         return replace(self.study.settings, frequencies=())
 
     @cached_property
-    def template(self) -> Model:
-        """Turbine and physical options, read from the exported study of the reference."""
-        with TemporaryDirectory(prefix="fowtio_") as folder:
-            study = self._write(self._reference[1].plan(), Path(folder), ())
-            return replace(build(load(study)), source=None)
+    def options(self) -> Options:
+        """Physical options of every analysis, and of the exported studies."""
+        return replace(HULL_OPTIONS, **self._chosen_options)
 
     @property
     def digest(self) -> str:
         """Digest of everything on which the quantities of a design depend."""
-        study, template = self.study, self.template
+        study = self.study
         inputs = fingerprint(
             __version__,
             self._hull_inputs(),
-            (template.structure, template.options, self.settings, fatigue_settings(study)),
+            (
+                read_turbine(study.turbine).structure,
+                self.options,
+                self.settings,
+                fatigue_settings(study),
+            ),
             [replace(case, line=0) for case in study.cases.values()],
             replace(study.cost, path=Path(), title="", designs=()),
-            (self.names, study.cost_case, study.options, study.line_dynamics, study.reference),
+            (self.names, study.cost_case, study.reference),
         )
         return hashlib.sha256(repr(inputs).encode()).hexdigest()[:16]
 
@@ -132,13 +134,22 @@ class DesignModel(ABC):
         foundation = self._foundation(dimensions, np.union1d(HEADINGS[::3], self._headings))
         hull = foundation.floater.hull
         title = f"{name}, found by fowtio optimise"
-        options = {"air_gap_points": tuple(map(tuple, hull.deck_points))}
-        plan = replace(foundation.plan(), name=name, title=title, options=options)
+        # The deck has the lines as they were designed; the study file selects their dynamics.
+        model = foundation.model(HULL_OPTIONS)
+        study = f"{name}.fowt"
         with atomic_folder(folder) as temporary:
-            written = self._write(plan, temporary, list(self.study.cases.values()))
-            # This replaces the copy of the original hull file, if the plan names one.
-            write_file(temporary / "hull.toml", self._hull_text(dimensions, hull, title))
-        return folder / written.name
+            values = self._study_values(temporary)
+            values["air_gap_points"] = tuple(map(tuple, hull.deck_points))
+            write_study(
+                model,
+                hull,
+                self.study.turbine,
+                temporary / study,
+                title=title,
+                hull_text=self._hull_text(dimensions, hull, title),
+                values=values,
+            )
+        return folder / study
 
     def site_loads(self, design: Design) -> FatigueStudy | None:
         """Return the result of `fowtio loads` at the site, if the designs are verified by it."""
@@ -179,7 +190,7 @@ class DesignModel(ABC):
             study=self.study,
             dimensions=self._named(dimensions),
             foundation=foundation,
-            template=self.template,
+            options=self.options,
             settings=self.settings,
         )
 
@@ -191,19 +202,26 @@ class DesignModel(ABC):
             np.union1d(np.angle(np.exp(1j * headings), deg=True).round(3), [-180, 180])
         )
 
-    def _write(self, plan: DeckPlan, folder: Path, cases: Sequence[LoadCase]) -> Path:
-        """Write a deck and a study with the options and settings of the optimisation."""
-        study = self.study
-        options: dict[str, Any] = {
-            **plan.options,
-            **study.options,
-            "drag_model": study.drag_model,
-            "line_dynamics": "dynamic" if study.line_dynamics else "deck",
+    @property
+    def _chosen_options(self) -> dict[str, Any]:
+        """The fields of `Options` that the optimisation file sets."""
+        return {
+            **self.study.options,
+            "drag_model": self.study.drag_model,
+            "line_dynamics": "dynamic" if self.study.line_dynamics else "deck",
+        }
+
+    def _study_values(self, folder: Path) -> dict[str, Any]:
+        """Return the values of an exported study file, and write the files that they name."""
+        cases = list(self.study.cases.values())
+        values = {
+            **self._chosen_options,
             **{value.key: getattr(self.settings, value.key) for value in SEARCH_SETTINGS},
+            "states": _rows(cases, folder),
         }
         if bands := [sea.band for case in cases for sea in case.seas if sea.band is not None]:
-            options["noise_low"], options["noise_high"] = bands[0]
-        return write_deck(replace(plan, cases=_rows(cases, folder), options=options), folder)
+            values["noise_low"], values["noise_high"] = bands[0]
+        return values
 
 
 def _rows(cases: Sequence[LoadCase], folder: Path) -> list[dict[str, Any]]:

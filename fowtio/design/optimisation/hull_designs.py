@@ -2,23 +2,25 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
-from tempfile import TemporaryDirectory
 
 import numpy as np
 
 from fowtio.alerts import require_plausible
 from fowtio.design.bem.sources import HEADINGS
 from fowtio.design.floater.from_hull import NewStudy, initial_cases, propose_study
+from fowtio.design.floater.model import drag_cylinders
 from fowtio.design.floater.turbine import read_turbine
 from fowtio.design.optimisation.design import Design, Foundation, fatigue_settings
 from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
 from fowtio.lifetime.fatigue.study import FatigueStudy, fatigue_study
+from fowtio.study.building.model import with_line_dynamics
+from fowtio.study.building.source import Source
 from fowtio.study.hull.file import changed_hull
-from fowtio.study.study_file import load
-from model.sizing.hull import Hull
+from fowtio.study.study_file import Study
+from model.sizing.hull import Hull, morison_members
 
 
 @dataclass(frozen=True, eq=False)
@@ -46,9 +48,27 @@ class HullFileDesigns(DesignModel):
         """Run `fowtio loads` at the site on a design; None if the study has no site."""
         if self.study.site is None:
             return None
-        with TemporaryDirectory(prefix="fowtio_") as folder:
-            study = load(self._write(design.foundation.plan(), Path(folder), ()))
-            lifetime = fatigue_study(study, self.study.site, settings=fatigue_settings(self.study))
+        model = design.foundation.model(self.options)
+        # The optimisation file is the study of this model: it gives the settings, and the title
+        # of the report.
+        study = Study(
+            path=self.study.path,
+            title=self.study.title,
+            states=self.study.states,
+            settings=self.settings,
+        )
+        members = morison_members(drag_cylinders(design.floater.hull))
+        _, notes = with_line_dynamics(design.floater.mooring, self.options.line_dynamics)
+        source = Source(
+            study=study,
+            deck=None,
+            members=members,
+            original=model,
+            load_cases=(),
+            notes=tuple(notes),
+        )
+        settings = fatigue_settings(self.study)
+        lifetime = fatigue_study(replace(model, source=source), self.study.site, settings=settings)
         require_plausible(lifetime.loads.failure_alerts)
         return lifetime
 
@@ -64,7 +84,7 @@ class HullFileDesigns(DesignModel):
             floater=new.platform,
             line_kind=new.moorings.kind,
             sections=new.moorings.sections,
-            plan=lambda: new.plan,
+            model=new.model,
         )
 
     @cached_property
@@ -81,6 +101,5 @@ class HullFileDesigns(DesignModel):
     @cached_property
     def _rated_height(self) -> float:
         """Significant wave height for which moorings are proposed [m]."""
-        turbine = read_turbine(self.study.turbine)
-        cases = initial_cases(turbine.rated_wind, turbine.structure.hub_height, self.study.site)
+        cases = initial_cases(read_turbine(self.study.turbine), self.study.site)
         return cases[1]["significant_height"]

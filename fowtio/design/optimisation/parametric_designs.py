@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import fields, replace
 from functools import cached_property, partial
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
-from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import copy_path, write_file
 from fowtio.design.bem.database import database_plan, read_database
 from fowtio.design.bem.sources import (
@@ -19,8 +18,14 @@ from fowtio.design.bem.sources import (
     database_coefficients,
     with_hydrostatics,
 )
-from fowtio.design.floater.deck_writer import DeckPlan, floater_plan, plain
-from fowtio.design.floater.turbine import MATRICES, ten_megawatt_floater, turbine_folder
+from fowtio.design.floater.deck_writer import plain
+from fowtio.design.floater.model import model_of
+from fowtio.design.floater.turbine import (
+    MATRICES,
+    tabulated_turbine,
+    ten_megawatt_floater,
+    turbine_folder,
+)
 from fowtio.design.optimisation.design import Foundation
 from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
 from fowtio.errors import ModelError
@@ -28,6 +33,7 @@ from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.resources import case_folder
 from model.dynamics.settings import Settings
+from model.hydro.coefficients import HydroCoefficients
 from model.hydro.database import HydroDatabase
 from model.sizing.families import oc4
 from model.sizing.hull import Hull
@@ -47,6 +53,14 @@ panel_size = 6.0
 around = 14
 braces = false
 """
+
+
+class _OnGrid(HydroCoefficients):
+    """Coefficients that are given at the frequencies of the solver and need no refinement."""
+
+    @property
+    def refined(self) -> HydroCoefficients:
+        return self
 
 
 class ParametricDesigns(DesignModel):
@@ -98,25 +112,33 @@ class ParametricDesigns(DesignModel):
             hull = self.study.cost.semisubmersible(*dimensions[:3])
         except ValueError as error:
             raise ModelError(str(error)) from None
-        source = partial(
-            database_coefficients,
+        source = partial(self._coefficients, headings=headings)
+        return self._moored(hull, source, *dimensions[3:])
+
+    def _coefficients(self, hull: Hull, headings: np.ndarray) -> HydroCoefficients:
+        """Return the coefficients of the database at the frequencies of the search."""
+        hydro = database_coefficients(
+            hull,
             database=self._database,
             layout=self._layout,
             omega=2 * np.pi * np.array(self.settings.frequencies),
             heading=headings,
             **self.study.cost.water,
         )
-        return self._moored(hull, source, *dimensions[3:])
+        if self.options.wave_drift == "members":  # their QTF needs other frequencies too
+            return hydro
+        return _OnGrid(**{f.name: getattr(hydro, f.name) for f in fields(hydro) if f.init})
 
     def _moored(self, hull: Hull, source: HydroSource, radius: float, length: float) -> Foundation:
         """Return a hull on the lines of the cost file."""
-        cost, turbine = self.study.cost, self.study.turbine
+        cost = self.study.cost
+        turbine = tabulated_turbine(cost.gravity)
         floater = ten_megawatt_floater(hull, radius, length, line=cost.line, **cost.water)
         return Foundation(
             floater=floater,
             line_kind=cost.line_kind,
             sections=(line_section(cost.line, cost.line_kind, length),),
-            plan=lambda: floater_plan(floater, source(hull), turbine, "design", "a design"),
+            model=lambda options: model_of(floater, source(hull), turbine, options),
         )
 
     @cached_property
@@ -147,17 +169,15 @@ class ParametricDesigns(DesignModel):
             **self.study.cost.water
         )
 
-    def _write(self, plan: DeckPlan, folder: Path, cases: Sequence[LoadCase]) -> Path:
-        """Write the study with the matrices of the turbine and the frequencies of the search."""
+    def _study_values(self, folder: Path) -> dict[str, Any]:
+        """Add the matrices of the turbine and the frequencies of the search."""
         matrices = Path("input", MATRICES)
         copy_path(turbine_folder() / MATRICES, folder / matrices)
         frequencies = Path("input", "frequencies.txt")
         hertz = "\n".join(map(plain, self.settings.frequencies))
         write_file(folder / frequencies, f"! frequencies of the search [Hz]\n{hertz}\n")
-        options = {**plan.options, "dofs": "7", "turbine": matrices, "frequencies": frequencies}
-        # A parked rotor in wind needs AeroDyn's files.
-        operating = any(case.parked for case in self.study.states)
-        return super()._write(replace(plan, options=options, operating=operating), folder, cases)
+        values = {"dofs": "7", "turbine": matrices, "frequencies": frequencies}
+        return super()._study_values(folder) | values
 
     @cached_property
     def _database(self) -> HydroDatabase:

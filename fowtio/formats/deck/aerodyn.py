@@ -14,8 +14,8 @@ from model.turbine.aero.aerodynamics import Aerodynamics
 from model.turbine.aero.blade_element import BladeSections, WakeModel
 from model.turbine.aero.dynamic_inflow import DynamicInflow
 from model.turbine.aero.tower import TowerDrag, TowerInfluence
-from model.turbine.aero.unsteady import UnsteadyAerofoils
 
+_SOUND_SPEED = 335.0  # m/s
 _PITT_PETERS = 15 * np.pi / 32
 _ANGLE = np.radians(np.arange(-720, 721) / 4)  # to which all polars are brought
 
@@ -28,7 +28,15 @@ def read_aerodynamics(deck: Deck) -> Aerodynamics:
     FormatError
         AeroDyn's files are missing or cannot be used.
     """
-    source, hub_radius = _aerodyn(deck), read_input(deck.elastodyn.path).number("HubRad")
+    hub_radius = read_input(deck.elastodyn.path).number("HubRad")
+    sound_speed = read_input(deck.path).number("SpdSound", _SOUND_SPEED)
+    return aerodynamics_of(_aerodyn(deck), hub_radius, sound_speed)
+
+
+def aerodynamics_of(
+    source: InputFile, hub_radius: float, sound_speed: float = _SOUND_SPEED
+) -> Aerodynamics:
+    """Return the aerodynamics of AeroDyn's file, given the hub radius [m]; raise FormatError."""
     blade = _blade(source, hub_radius)
     if not 0 <= hub_radius <= blade.radius[0]:
         found = f"{hub_radius:g} and {blade.radius[0] - hub_radius:g} m"
@@ -46,15 +54,8 @@ def read_aerodynamics(deck: Deck) -> Aerodynamics:
         ),
         tower=_tower(source) if source.flag("TwrAero", True) else None,
         tower_influence=_tower_influence(source),
-        unsteady=read_unsteady_aerofoils(deck),
+        unsteady=unsteady_aerofoils(source, hub_radius, sound_speed),
     )
-
-
-def read_unsteady_aerofoils(deck: Deck) -> UnsteadyAerofoils | None:
-    """Return the unsteady aerofoil model that a deck asks for, None for steady polars."""
-    hub_radius = read_input(deck.elastodyn.path).number("HubRad")
-    sound_speed = read_input(deck.path).number("SpdSound", 335.0)
-    return unsteady_aerofoils(_aerodyn(deck), hub_radius, sound_speed)
 
 
 def _skew_factor(source: InputFile) -> float:

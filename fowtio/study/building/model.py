@@ -37,7 +37,7 @@ from fowtio.study.building.parts import (
 )
 from fowtio.study.building.source import Source
 from fowtio.study.deck_case import deck_load_case
-from fowtio.study.study_file import Study
+from fowtio.study.study_file import Options, Study
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside
 from fowtio.study.turbine.read import with_turbine
 from fowtio.study.turbine.structure import KnownTurbine
@@ -54,6 +54,7 @@ from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.contributions import additional_contribution
 from model.turbine.structure.dampers import Damper
 from model.turbine.structure.tower import TOWER_MODES
+from model.turbine.structure.turbine import TurbineStructure
 
 
 def build(study: Study) -> Model:
@@ -172,13 +173,20 @@ def _load_cases(
 
 def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Model:
     """Return a model of the structure and other `values`, over which the study has priority."""
-    structure = turbine.structure
     of_study = given(
         additional=study_additional(study, values.get("additional")),
         quadratic_damping=study.parts.quadratic_damping,
         quadratic_motion=None if study.parts.quadratic_damping is None else np.eye(6),
         dofs=study.dofs,
     )
+    equivalent = turbine.elastodyn is None
+    return model_with(
+        turbine.structure, study.options, equivalent_structure=equivalent, **values | of_study
+    )
+
+
+def model_with(structure: TurbineStructure, options: Options, **values: Any) -> Model:
+    """Return a model of a structure with the options of a study; `values` are its other fields."""
     return Model(
         platform=structure.platform,
         tower=structure.tower,
@@ -189,9 +197,8 @@ def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Mod
         gravity=structure.gravity,
         blade=structure.blade,
         drivetrain=structure.drivetrain,
-        equivalent_structure=turbine.elastodyn is None,
-        options=ModelOptions(**_values(ModelOptions, study.options)),
-        **values | of_study,
+        options=ModelOptions(**_values(ModelOptions, options)),
+        **values,
     )
 
 
@@ -317,10 +324,15 @@ def _surface_drag(
     model: Model, study: Study, deck: Deck | None, members: Members
 ) -> SurfaceDrag | None:
     """Return the drag between still water and the wave surface, if SurfaceDrag selects it."""
-    choice = "no" if study.options.wave_drift in ("none", "mean") else study.options.surface_drag
-    if choice == "yes" or (choice == "deck" and deck is not None and stretches_waves(deck)):
+    if has_surface_drag(study.options, deck):
         return surface_drag(members, model.density, model.gravity, model.depth)
     return None
+
+
+def has_surface_drag(options: Options, deck: Deck | None = None) -> bool:
+    """Return whether the options select drag between still water and the wave surface."""
+    choice = "no" if options.wave_drift in ("none", "mean") else options.surface_drag
+    return choice == "yes" or (choice == "deck" and deck is not None and stretches_waves(deck))
 
 
 def _from_file(read: Callable[..., QTF | None], deck: Deck, use: str) -> tuple[QTF | None, str]:
