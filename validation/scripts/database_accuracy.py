@@ -12,6 +12,7 @@ import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import pairwise
 from pathlib import Path
 
 import numpy as np
@@ -41,6 +42,7 @@ from model.sizing.lines import LineType
 from model.turbine.structure.contributions import platform_contribution, turbine_contribution
 
 CHAIN = LineType(mass_per_length=226.7, diameter=0.1083, axial_stiffness=1.507e9)
+IN_PLANE = [0, 2, 4]  # surge, heave and pitch
 NAMES = (
     *("A11", "A33", "A55", "A66", "A15", "B11", "B33", "B55", "B66", "B15"),
     *("X1", "X2", "X3", "X4", "X5", "X6"),
@@ -123,8 +125,10 @@ def check_database(
     list of HullErrors
         The larger errors of both depths; RAOs and curves in deep water.
     """
-    database, plan = read_database(path), plan_between(database_plan(path))
+    database = read_database(path)
+    plan = plan_between(database_plan(path))
     sizes = random_sizes(database, hulls, seed)
+    # A piece is a hull, a water depth, and the number of frequencies at which the depth matters.
     pieces: list[tuple] = [(size, np.inf, None) for size in sizes]
     if np.isfinite(depth):
         pieces += [(size, depth, low_rows(plan)) for size in sizes]
@@ -132,17 +136,17 @@ def check_database(
     if folder is not None:
         names = ("_".join(f"{x:.4f}" for x in size) + f"_{water:g}" for size, water, _ in pieces)
         files = [folder / f"test_{fingerprint(plan)}_{name}.npz" for name in names]
-    green_function()
+    green_function()  # tabulated once, before the processes need it
     with workers(jobs) as run:
         solved = run(partial(_solve_piece, plan), pieces, files, "hull %d of %d")
     rows = [
         interpolation_errors(database, plan, size, solution, water)
         for (size, water, _), solution in zip(pieces, solved, strict=True)
     ]
-    return [
-        deep if not shallow else _larger(deep, shallow[0])
-        for deep, *shallow in (rows[k::hulls] for k in range(hulls))
-    ]
+    in_deep_water = rows[:hulls]
+    if not np.isfinite(depth):
+        return in_deep_water
+    return [_larger(*pair) for pair in zip(in_deep_water, rows[hulls:], strict=True)]
 
 
 def _solve_piece(plan: DatabasePlan, piece: tuple) -> dict[str, np.ndarray]:
@@ -150,6 +154,7 @@ def _solve_piece(plan: DatabasePlan, piece: tuple) -> dict[str, np.ndarray]:
 
 
 def _larger(deep: HullErrors, shallow: HullErrors) -> HullErrors:
+    """Return the results of deep water, with the larger errors of both depths."""
     errors = {name: max(value, shallow.errors[name]) for name, value in deep.errors.items()}
     return replace(deep, errors=errors, rao=np.maximum(deep.rao, shallow.rao))
 
@@ -162,18 +167,22 @@ def random_sizes(database: HydroDatabase, count: int, seed: int) -> np.ndarray:
     (count, 3) array
         Diameter, radius and draft [m].
     """
-    low, high = (np.array([getattr(database, n)[k] for n in DIMENSIONS]) for k in (0, -1))
+    low = np.array([getattr(database, name)[0] for name in DIMENSIONS])
+    high = np.array([getattr(database, name)[-1] for name in DIMENSIONS])
     return low + np.random.default_rng(seed).random((count, 3)) * (high - low)
 
 
 def plan_between(plan: DatabasePlan) -> DatabasePlan:
     """Return a plan with heading 0 and the midpoints of another's frequencies and headings."""
-    s, heading = np.array(plan.scaled_frequency), np.array(plan.headings_deg)
     return replace(
         plan,
-        scaled_frequency=tuple(((s[1:] + s[:-1]) / 2).tolist()),
-        headings_deg=(0.0, *((heading[1:] + heading[:-1]) / 2).tolist()),
+        scaled_frequency=_midpoints(plan.scaled_frequency),
+        headings_deg=(0.0, *_midpoints(plan.headings_deg)),
     )
+
+
+def _midpoints(values: Sequence[float]) -> tuple[float, ...]:
+    return tuple((low + high) / 2 for low, high in pairwise(values))
 
 
 def interpolation_errors(
@@ -190,33 +199,38 @@ def interpolation_errors(
     depth : float
         Of the water [m].
     """
-    omega, values, headings = solution["omega"], solution["values"], len(plan.headings_deg)
+    omega = solution["omega"]
+    values = solution["values"]  # see `solve_size` for the order of the columns
+    headings = np.radians(plan.headings_deg)
     real, imaginary = np.split(values[:, 10:], 2, axis=1)
     solved = ComparedCoefficients(
         added_mass=values[:, :5],
         damping=values[:, 5:10],
-        excitation=(real + 1j * imaginary).reshape(-1, headings, 6),
+        excitation=(real + 1j * imaginary).reshape(-1, len(headings), 6),
     )
-    guessed, largest = (
-        _interpolated(database, size, w, np.radians(plan.headings_deg), depth)
-        for w in (omega, plan_frequencies(plan, size))
-    )
+    interpolated = _interpolated(database, size, omega, headings, depth)
+    # A finite depth is solved at the lowest frequencies only, but its errors refer to the maxima
+    # over all frequencies too.
+    whole_band = _interpolated(database, size, plan_frequencies(plan, size), headings, depth)
     errors = []
     for name in ("added_mass", "damping", "excitation"):
-        gap, scale = (
-            np.abs(v).reshape(-1, *v.shape[-1:]).max(axis=0)
-            for v in (getattr(guessed, name) - getattr(solved, name), getattr(largest, name))
-        )
-        errors += (gap / scale).tolist()
-    peaks = [_rao_peaks(size, database.gravity, omega, curves) for curves in (solved, guessed)]
+        gap = _maxima(getattr(interpolated, name) - getattr(solved, name))
+        errors += (gap / _maxima(getattr(whole_band, name))).tolist()
+    solved_peaks = _rao_peaks(size, database.gravity, omega, solved)
+    interpolated_peaks = _rao_peaks(size, database.gravity, omega, interpolated)
     return HullErrors(
         **dict(zip(DIMENSIONS, map(float, size), strict=True)),
         errors=dict(zip(NAMES, errors, strict=True)),
-        rao=np.abs(peaks[1] / peaks[0] - 1),
+        rao=np.abs(interpolated_peaks / solved_peaks - 1),
         omega=omega,
         solved=solved,
-        interpolated=guessed,
+        interpolated=interpolated,
     )
+
+
+def _maxima(values: np.ndarray) -> np.ndarray:
+    """Return the largest magnitude of each coefficient, which is the last axis."""
+    return np.abs(values).reshape(-1, values.shape[-1]).max(axis=0)
 
 
 def _interpolated(
@@ -240,14 +254,15 @@ def _rao_peaks(size, gravity: float, omega: np.ndarray, curves: ComparedCoeffici
     turbine = turbine_contribution(ten_megawatt(0.0))
     body = platform_contribution(floater.body, gravity, "")
     stiffness = floater.stiffness + turbine.stiffness[:6, :6]
-    pick = (omega > 2 * np.pi / 60) & (omega < 2 * np.pi / 4)
-    w, motions = omega[pick, None, None], np.ix_([0, 2, 4], [0, 2, 4])
-    mass = body.mass + turbine.mass[:6, :6] + full_matrix(curves.added_mass[pick])
-    critical = 2 * np.sqrt(np.abs(np.diag(stiffness) * np.diag(mass[len(mass) // 2])))
-    damping = full_matrix(curves.damping[pick]) + 0.05 * np.diag(critical)
-    matrix = (stiffness - w**2 * mass + 1j * w * damping)[:, *motions]
-    force = curves.excitation[pick, 0][:, [0, 2, 4], None]
-    return np.abs(np.linalg.solve(matrix, force)[..., 0]).max(axis=0)
+    in_waves = (omega > 2 * np.pi / 60) & (omega < 2 * np.pi / 4)
+    w = omega[in_waves, None, None]
+    mass = body.mass + turbine.mass[:6, :6] + full_matrix(curves.added_mass[in_waves])
+    central_mass = mass[len(mass) // 2]
+    critical = 2 * np.sqrt(np.abs(np.diag(stiffness) * np.diag(central_mass)))
+    damping = full_matrix(curves.damping[in_waves]) + 0.05 * np.diag(critical)
+    impedance = (stiffness - w**2 * mass + 1j * w * damping)[:, *np.ix_(IN_PLANE, IN_PLANE)]
+    force = curves.excitation[in_waves, 0][:, IN_PLANE, None]
+    return np.abs(np.linalg.solve(impedance, force)[..., 0]).max(axis=0)
 
 
 def accuracy_document(rows: Sequence[HullErrors], tolerance: float) -> Document:
@@ -275,7 +290,8 @@ def draw_accuracy(rows: Sequence[HullErrors], path: Path) -> Path:
             curves = []
             for row, colour in zip(rows[:4], COLOURS, strict=False):
                 values = np.array([getattr(c, part) for c in (row.solved, row.interpolated)])
-                values = np.abs(values[:, :, 0, ::2]) if part == "excitation" else values
+                if part == "excitation":
+                    values = np.abs(values[:, :, 0][..., IN_PLANE])
                 solved, interpolated = 1e-6 * values[..., k]
                 label = f"d {row.diameter:.1f}, r {row.radius:.1f}, draft {row.draft:.1f} m"
                 curves += [

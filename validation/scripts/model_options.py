@@ -1,15 +1,11 @@
 """Drag models and definitions of the tower-base loads against the references of a study.
 
 python validation/scripts/model_options.py STUDY
-
-References
-----------
-[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
 """
 
 from __future__ import annotations
 
-import sys
+import argparse
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
@@ -83,7 +79,7 @@ class TowerComparison:
         Fraction of the variance of the load.
     """
 
-    state: str
+    load_case: str
     channel: str
     band: tuple[float, float]
     full: float
@@ -111,31 +107,38 @@ def compare_drag_models(
     ModelError, FormatError
         As `fowtio.validation.comparison.validate`.
     """
-    found, raos, cases = {}, {}, [assembly.named_case(reference.state)]
+    cases = [assembly.named_case(reference.state)]
+    comparisons = {}
     for drag in DRAG_MODELS:
         log.info(f"drag model {drag}")
-        changed = assemble_model(
-            assembly.model.with_value("options.drag_model", drag), cases, assembly.settings
-        )
+        model = assembly.model.with_value("options.drag_model", drag)
+        changed = assemble_model(model, cases, assembly.settings)
         comparison = validate(changed, reference, quadratic_drag=False)
         if not isinstance(comparison, SpectralValidation) or comparison.replay.rao is None:
             raise ModelError(f"the records of load case {reference.state!r} give no RAOs")
-        found[drag], raos[drag] = comparison, comparison.replay.rao.magnitude
-
-    def near_resonance(drag: str, k: int, frequency: float) -> float:
-        estimate, band = found[drag].estimate, (0.85 * frequency, 1.15 * frequency)
-        pair = raos[drag][:, [k]], estimate.energy_rao[:, [k]]
-        return float(rao_error(*pair, estimate.input_spectrum, estimate.frequency, band)[0])
-
+        comparisons[drag] = comparison
     return tuple(
         DragComparison(
             channel=channel.name,
             frequency=channel.peak_frequency,
-            whole={d: v.channels[k].rao_error for d, v in found.items()},
-            resonance={d: near_resonance(d, k, channel.peak_frequency) for d in found},
+            whole={drag: c.channels[index].rao_error for drag, c in comparisons.items()},
+            resonance={
+                drag: _error_near(c, index, channel.peak_frequency)
+                for drag, c in comparisons.items()
+            },
         )
-        for k, channel in enumerate(found["relative"].channels)
+        for index, channel in enumerate(comparisons["relative"].channels)
     )
+
+
+def _error_near(comparison: SpectralValidation, channel: int, frequency: float) -> float:
+    """Return the RAO error of the channel with this index, within 15 % of a frequency [Hz]."""
+    estimate = comparison.estimate
+    computed = comparison.replay.rao.magnitude[:, [channel]]
+    recorded = estimate.energy_rao[:, [channel]]
+    band = (0.85 * frequency, 1.15 * frequency)
+    errors = rao_error(computed, recorded, estimate.input_spectrum, estimate.frequency, band)
+    return float(errors[0])
 
 
 def compare_tower_loads(
@@ -143,8 +146,9 @@ def compare_tower_loads(
 ) -> tuple[TowerComparison, ...]:
     """Compare two ways to the tower-base loads with a reference.
 
-    The loads of the modal stiffness are C77 q7, and that times the length of the tower (source
-    thesis, eq. 5.7 and 5.8).
+    The modal shear force is the stiffness of the first fore-aft mode times its deflection. The
+    modal moment is that force times the length of the tower. These are eq. 5.7 and 5.8 of the
+    thesis from which the method comes; see docs/validation/source_results.md.
 
     Returns
     -------
@@ -158,9 +162,10 @@ def compare_tower_loads(
     mode = system.dofs.index("tower_fa1")
     stiffness = system.stiffness[mode, mode]
     length = assembly.model.tower.length
-    frequency, spectrum = comparison.estimate.frequency, comparison.replay.spectrum
+    frequency = comparison.estimate.frequency
+    spectrum = comparison.replay.spectrum
     deflection = np.sqrt(spectrum[:, names.index("TTDspFA")])
-    out = []
+    rows = []
     for name in (n for n in TOWER_LOADS if n in names):
         reference = np.sqrt(comparison.estimate.output_spectrum[:, names.index(name)])
         full = np.sqrt(spectrum[:, names.index(name)])
@@ -170,21 +175,24 @@ def compare_tower_loads(
             fraction = float((reference[inside] ** 2).sum() / (reference**2).sum())
             if fraction < MIN_FRACTION:
                 continue
-            full_error, modal_error = (
-                float(amplitude_error(a[:, None], reference[:, None], frequency, band)[0])
-                for a in (full, modal)
-            )
-            out.append(
+            rows.append(
                 TowerComparison(
-                    state=comparison.state,
+                    load_case=comparison.state,
                     channel=name,
                     band=band,
-                    full=full_error,
-                    modal=modal_error,
+                    full=_band_error(full, reference, frequency, band),
+                    modal=_band_error(modal, reference, frequency, band),
                     fraction=fraction,
                 )
             )
-    return tuple(out)
+    return tuple(rows)
+
+
+def _band_error(
+    computed: np.ndarray, recorded: np.ndarray, frequency: np.ndarray, band: tuple[float, float]
+) -> float:
+    """Return the error of one amplitude spectrum in a band [Hz]."""
+    return float(amplitude_error(computed[:, None], recorded[:, None], frequency, band)[0])
 
 
 def _drag_table(rows: Sequence[DragComparison]) -> Table:
@@ -201,7 +209,7 @@ def _drag_table(rows: Sequence[DragComparison]) -> Table:
 
 def _tower_table(rows: Sequence[TowerComparison]) -> Table:
     cells = {
-        "Load case": lambda r: r.state,
+        "Load case": lambda r: r.load_case,
         "Load": lambda r: r.channel,
         "From [Hz:.3f]": lambda r: r.band[0],
         "To [Hz:.3f]": lambda r: r.band[1],
@@ -217,8 +225,12 @@ def _tower_table(rows: Sequence[TowerComparison]) -> Table:
     return table_of("tower_loads", title, rows, cells, note)
 
 
-def main(path: str) -> None:
-    study = load(path)
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("study", help="study file that names reference time series")
+    study = load(parser.parse_args().study)
+    if not study.references:
+        parser.error(f"{study.path} names no reference time series")
     assembly = assemble_study(study)
     drag: Sequence[DragComparison] = ()
     tower: list[TowerComparison] = []
@@ -231,4 +243,4 @@ def main(path: str) -> None:
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main()
