@@ -18,6 +18,8 @@ from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.resources import case_folder
 from fowtio.results.checks import assembly_alerts
+from fowtio.results.scene.of_model import model_scene
+from fowtio.results.scene.panels import normals
 from fowtio.study.building.operating_points import assemble_study, check_study
 from fowtio.study.hull.file import read_hull
 from model.hydro.coefficients import excitation_at, radiation_at
@@ -239,9 +241,15 @@ def test_legs_of_a_spar_keep_roll_stable_in_wind(tmp_path):
     assert modes.damping_ratio[modes.names.index("roll")] > 0
     file.write_text(SLIM + "delta = 100.0")
     short = new_study(file, tmp_path / "short", turbine="iea15mw", depth=280.0)
-    assert short.notes == (
-        f"in wind, roll and yaw are unstable with legs (delta) of 100 m; {new.legs:g} m suffice",
-    )
+    (note,) = set(short.notes) - set(new.notes)
+    assert f"unstable with legs (delta) of 100 m; {new.legs:g} m suffice" in note
+
+
+def test_rectangular_pontoons_are_drawn_with_their_flat_tops(made):
+    """The example's pontoons are 12.5 m wide and 7 m high, and span 40.5 m at a draft of 20 m."""
+    panels = model_scene(fowtio.build(made["semi_pontoons"].study)).shape.panels
+    areas = normals(panels[np.isclose(panels[..., 2], -13.0).all(axis=1)])[:, 2]
+    assert areas.sum() == pytest.approx(3 * 12.5 * 40.5)
 
 
 def test_errors_of_a_hull_file_are_reported_together(tmp_path):

@@ -104,8 +104,9 @@ def test_model_and_linearisation_use_the_same_names(oc4_folder):
     model = fowtio.campbell(oc4_folder / "oc4_flexible.fowt", [11])
     # The files have the infinite-frequency added mass, which raises the surge frequency by 6 %.
     assert frequencies(model) == pytest.approx(frequencies(files), rel=0.07)
-    legend = {curve.label for curve in campbell_chart([model, files]).legend()}
-    assert {"fowtio", "Linearisation", "Edge 1, backward whirl"} <= legend
+    chart = campbell_chart([model, files])
+    assert {"fowtio", "Linearisation"} <= {curve.label for curve in chart.legend()}
+    assert "Edge 1, backward whirl" in {text for *_, text in chart.panels[-1].plots[0].texts}
 
 
 @third_party

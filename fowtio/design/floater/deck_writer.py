@@ -80,7 +80,8 @@ def write_study(
         **values,
         "states": cases,
     }
-    if hull.family == "barge":  # the drawings need its hull file; the deck has only a cylinder
+    # The deck has cylinders in place of rectangular members, so the drawings need the hull file.
+    if hull.family == "barge" or any(member.sides for member in hull.members):
         contents["hull"] = Path("hull.toml")
     write_file(path, form_text(STUDY_FILE, title, contents))
     write_file(path.with_name("hull.toml"), hull_text)

@@ -41,6 +41,8 @@ from model.turbine.structure.tower_fe import bending_modes, fit_polynomials, wit
 from model.turbine.structure.turbine import platform_matrices
 
 COEFFICIENTS = ("quick", "bem", "database")
+APPROXIMATE = "with approximate hydrodynamic coefficients"
+"""Ends the title of a study, and so that of its reports, unless a panel method gave them."""
 _MAX_HEEL = np.radians(10.0)
 _MIN_CLEARANCE = 10.0  # m between keel and seabed
 RETURN_PERIOD = 50.0  # years
@@ -104,9 +106,12 @@ class NewStudy:
                 f"the maximum thrust heels the floater by {np.degrees(self.heel):.1f} deg; designs "
                 f"usually stay below {np.degrees(_MAX_HEEL):.0f}"
             )
-        if file.kind == "barge" and self.source is None:
+        if self.source is None:
+            # The largest errors of docs/validation/coefficient_validation.md
+            error = {"barge": 26, "semi": 10}.get(file.kind, 3)
             notes.append(
-                "quick coefficients have errors of up to 26 % for a barge; use --coefficients bem"
+                f"the hydrodynamic coefficients are approximate: in waves longer than 9 s, the"
+                f" excitation errs by up to {error} %; use --coefficients bem for a final design"
             )
         given = file.mooring["delta"]
         if given and leg_stiffness(self.moorings, given)[5, 5] * YAW_MARGIN < needed:
@@ -219,7 +224,7 @@ def new_study(
             new.platform.hull,
             turbine,
             temporary / new.study.name,
-            title=new.hull.title,
+            title=new.hull.title + ("" if coefficients == "bem" else f", {APPROXIMATE}"),
             hull_text=new.hull.path.read_text(encoding="utf-8"),
             values={"states": cases},
         )

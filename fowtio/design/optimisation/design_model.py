@@ -17,6 +17,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import atomic_folder, safe_name, write_file
 from fowtio.design.bem.sources import HEADINGS
 from fowtio.design.floater.deck_writer import write_study
+from fowtio.design.floater.from_hull import APPROXIMATE
 from fowtio.design.floater.model import HULL_OPTIONS
 from fowtio.design.floater.turbine import read_turbine
 from fowtio.design.optimisation.design import Design, Foundation, fatigue_settings
@@ -133,7 +134,7 @@ class DesignModel(ABC):
         name = safe_name(name)
         foundation = self._foundation(dimensions, np.union1d(HEADINGS[::3], self._headings))
         hull = foundation.floater.hull
-        title = f"{name}, found by fowtio optimise"
+        title = f"{name}, found by fowtio optimise {APPROXIMATE}"
         # The deck has the lines as they were designed; the study file selects their dynamics.
         model = foundation.model(HULL_OPTIONS)
         study = f"{name}.fowt"

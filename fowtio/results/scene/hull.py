@@ -61,11 +61,13 @@ def mesh_hull(panels: np.ndarray, name: str, freeboard: float) -> HullShape:
     return HullShape(panels=surface.coarsened(panels), source=source)
 
 
-def named_panels(path: Path) -> np.ndarray:
-    """Return the panels (p, 4, 3) [m] of a study's HullFile."""
-    file = read_hull(path)
+def named_panels(path: Path, tower_base: float) -> np.ndarray:
+    """Return the panels (p, 4, 3) [m] of a study's HullFile, below a tower base [m]."""
+    file = read_hull(path, tower_base=tower_base)
     if file.hull is None and is_mesh(mesh := path.parent / file.shape["file"]):
         return read_mesh(mesh) * file.shape.get("scale", 1.0)
+    if file.hull is not None and file.shape.get("pontoon_width"):  # the mesh lacks such pontoons
+        return member_hull(file.hull.members).panels
     return whole(hull_meshes(file)[0])
 
 

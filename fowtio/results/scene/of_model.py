@@ -43,7 +43,8 @@ def _hull(model: Model) -> HullShape:
     )
     beyond = member_hull([member for member in members if not member.potential]).panels
     if source and source.study.hull:
-        shape = mesh_hull(named_panels(source.study.hull), source.study.hull.name, freeboard)
+        panels = named_panels(source.study.hull, freeboard)
+        shape = mesh_hull(panels, source.study.hull.name, freeboard)
         return replace(shape, panels=joined([shape.panels, beyond]))
     of_members = member_hull(members)
     if displaced_volume(of_members.panels) >= _MOST_OF_THE_HULL * volume:
