@@ -61,7 +61,17 @@ def _cells(notebook: Path) -> Iterator[str]:
     for cell in json.loads(notebook.read_text(encoding="utf-8"))["cells"]:
         text = "".join(cell["source"])
         yield text if cell["cell_type"] == "markdown" else f"```python\n{text}\n```"
+        yield from map(_output, cell.get("outputs", ()))
     yield f'<a href="{notebook.name}" download>Download this notebook</a>'
+
+
+def _output(output: dict) -> str:
+    data = {kind: "".join(value) for kind, value in output.get("data", {}).items()}
+    if "image/png" in data:
+        return f"![Output of the cell](data:image/png;base64,{data['image/png']})"
+    if "text/html" in data:
+        return f'<div class="output">{data["text/html"]}</div>'
+    return f"```text\n{data.get('text/plain') or ''.join(output['text']).rstrip()}\n```"
 
 
 def _commands() -> Iterator[str]:

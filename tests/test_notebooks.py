@@ -1,15 +1,19 @@
-"""The notebooks of docs/tutorials/notebooks run from top to bottom, each in an empty folder."""
+"""The notebooks of docs/tutorials/notebooks run, and give the kinds of output that they store."""
 
 from __future__ import annotations
 
-import ast
 import json
-from pathlib import Path
 
 import pytest
 
-FOLDER = Path(__file__).resolve().parent.parent / "docs" / "tutorials" / "notebooks"
+from validation.tools.notebooks import FOLDER, executed
+
 SLOW = "4_fmu_with_controller", "5_design_study", "7_parameter_sweep"
+
+
+def kinds_of_output(notebook):
+    outputs = (cell.get("outputs", ()) for cell in notebook["cells"])
+    return [[list(output.get("data", ["printed"])) for output in of_cell] for of_cell in outputs]
 
 
 @pytest.mark.parametrize(
@@ -20,22 +24,7 @@ SLOW = "4_fmu_with_controller", "5_design_study", "7_parameter_sweep"
     ],
 )
 @pytest.mark.extended
-def test_notebook_runs(path, tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-    names: dict = {}
-    for cell in json.loads(path.read_text(encoding="utf-8"))["cells"]:
-        if cell["cell_type"] == "code":
-            assert not cell["outputs"], "clear the outputs before committing"
-            value = _run("".join(cell["source"]), names)
-            if hasattr(value, "_repr_html_"):
-                value._repr_html_()  # what Jupyter would show
-
-
-def _run(source: str, names: dict):
-    """Execute a cell and return the value of its last line, as Jupyter does."""
-    tree = ast.parse(source)
-    last = tree.body.pop() if isinstance(tree.body[-1], ast.Expr) else None
-    exec(compile(tree, "cell", "exec"), names)
-    return (
-        None if last is None else eval(compile(ast.Expression(last.value), "cell", "eval"), names)
-    )
+def test_notebook_runs(path):
+    stored = kinds_of_output(json.loads(path.read_text(encoding="utf-8")))
+    assert any(stored)
+    assert kinds_of_output(executed(path)) == stored, "run python -m validation.tools.notebooks"

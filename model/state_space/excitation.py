@@ -488,7 +488,7 @@ class _ForceFit:
         self.omega, self.inside = targets.omega, np.flatnonzero(inside)
         self.poles, self.shift, self.weight = poles, shift, np.ones(len(self.omega))
         self.basis, self.back = orthogonal(partial_fractions(1j * omega, poles))
-        self.parts = parts(self.basis)
+        self.parts = parts(self.basis, axis=1)
         turn = targets.inverse_size[..., None] * np.exp(1j * targets.omega * shift)[:, None, None]
         counts = targets.inverse_size != 0
         weight = np.hstack([counts * targets.weight, counts * targets.phase_weight])

@@ -316,14 +316,18 @@ def orthogonal(basis: NDArray) -> tuple[NDArray, NDArray]:
     matrix : (b, f) array
     """
     size = np.linalg.norm(basis, axis=0)
-    u, s, vt = np.linalg.svd(np.concatenate([basis.real, basis.imag]) / size, full_matrices=False)
+    tall = np.concatenate([basis.real, basis.imag]) / size
+    # The triangle of a QR decomposition has the same singular values, and is much smaller.
+    _, s, vt = np.linalg.svd(np.linalg.qr(tall, mode="r"), full_matrices=False)
     kept = s > 1e-12 * s[0]
-    return u[: len(basis), kept] + 1j * u[len(basis) :, kept], vt[kept].T / s[kept] / size[:, None]
+    combinations = vt[kept].T / s[kept]
+    real, imaginary = np.split(tall @ combinations, 2)
+    return real + 1j * imaginary, combinations / size[:, None]
 
 
-def parts(basis: NDArray) -> NDArray:
-    """Return real and imaginary parts (2, n, f) of a complex basis (n, f)."""
-    return np.stack([basis.real, basis.imag])
+def parts(basis: NDArray, axis: int = 0) -> NDArray:
+    """Return the real and imaginary parts of a complex basis (n, f), along a new axis."""
+    return np.stack([basis.real, basis.imag], axis)
 
 
 def normal_equations(
@@ -333,7 +337,7 @@ def normal_equations(
 
     Parameters
     ----------
-    bases : sequence of (2, n, f) array
+    bases : sequence of (n, 2, f) array
         Of each function (c), as `parts` gives them.
     square : (n, 2 c, 2 c) array
         Weights of products at each frequency, real parts first.
@@ -350,15 +354,15 @@ def normal_equations(
     ends = np.cumsum([0, *(b.shape[2] for b in bases)])
     spans = [slice(a, b) for a, b in pairwise(ends)]
     normal, right = np.zeros((ends[-1], ends[-1])), np.empty(ends[-1])
-    for j, (real, imaginary) in enumerate(bases):
-        right[spans[j]] = target[:, j] @ real + target[:, count + j] @ imaginary
+    for j, basis in enumerate(bases):
+        rows = basis.reshape(2 * len(basis), -1)
+        right[spans[j]] = target[:, [j, count + j]].ravel() @ rows
         for k in range(j, count):
-            m, (other, turned) = square[:, [[j], [count + j]], [k, count + k], None], bases[k]
-            if not m.any():
-                continue
-            block = real.T @ (m[:, 0, 0] * other + m[:, 0, 1] * turned)
-            block += imaginary.T @ (m[:, 1, 0] * other + m[:, 1, 1] * turned)
-            normal[spans[j], spans[k]], normal[spans[k], spans[j]] = block, block.T
+            weights = square[:, [[j], [count + j]], [k, count + k]]  # (n, 2, 2)
+            if weights.any():
+                block = rows.T @ (weights @ bases[k]).reshape(len(rows), -1)
+                normal[spans[j], spans[k]] = block
+                normal[spans[k], spans[j]] = block.T
     return normal, right
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, fields, is_dataclass, replace
+from functools import cached_property
 
 import numpy as np
 
@@ -166,7 +167,7 @@ class Description:
         """Whether the FMU is a linear system with constant matrices, but for line tensions."""
         return len(self.points) == 1 and not self.extra_states
 
-    @property
+    @cached_property
     def token(self) -> str:
         """GUID or instantiation token, a hash of all names and numbers."""
         digest = hashlib.sha256()

@@ -263,7 +263,7 @@ class _Refinement:
         weight = by_response / _RESPONSE_LIMIT
         rows = rows * weight[..., None]
         normal, right = normal_equations(
-            [parts(self.at_responses[b]) for b in self.owner],
+            [parts(self.at_responses[b], axis=1) for b in self.owner],
             np.swapaxes(rows, 1, 2) @ rows,
             np.einsum("nij,ni->nj", rows, known * weight),
         )

@@ -1,0 +1,120 @@
+"""Draw the figures of the tutorials and guides, with the commands that these pages describe.
+
+    python -m validation.tools.figures [PAGE ...]
+
+The figure of a page is docs/figures/guides/PAGE.png. All of them take about a quarter of an hour,
+and need the extras of the tests, ROSCO and Chromium.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import matplotlib.pyplot as plt
+from PIL import Image
+
+import fowtio
+
+ROOT = Path(__file__).resolve().parents[2]
+FOLDER = ROOT / "docs/figures/guides"
+_BLOCK = re.compile(r'^```(\w*)(?: title="(.+?)")?\n(.*?)^```', re.M | re.S)
+_OC4 = "validation/oc4_deepcwind"
+_SCREEN = "1100,900"  # pixels
+
+# By page: the commands, and the image or the page of a browser among the results of the last one.
+OF_COMMANDS = {
+    "first_deck": (["run my_study/input/oc4.fst"], "rao_period.png"),
+    "without_a_deck": ([f"validate {_OC4}/oc4_files.fowt"], "validation_*.png"),
+    "spar_from_a_drawing": (
+        ["init my_spar --hull my_spar.toml --depth 200 --site tuscany", "run my_spar/my_spar.fowt"],
+        "system.png",
+    ),
+    "single_files": (
+        [f"modes {_OC4}/oc4_files.fowt --wind-speeds 0,8,11,14,18,24"],
+        "campbell.png",
+    ),
+    "hulls": (
+        [
+            "init . --example-hulls",
+            "init semi --hull semi_pontoons.toml --turbine iea15mw --depth 200",
+            "run semi/semi_pontoons.fowt",
+        ],
+        "system.png",
+    ),
+    "moorings": (["run validation/scorecard/semitaut_5mw/main.fst"], "system.png"),
+    "tower": (["modes my_study/input/oc4.fst --tower"], "tower_modes.png"),
+    "power_production": (["run my_study/oc4_operating.fowt"], "spectra_op12.png"),
+    "linearise": (
+        ["modes validation/scorecard/semi_15mw/main.fst --wind-speeds 0,4:24:2"],
+        "campbell.png",
+    ),
+    "explore": (["run my_study/oc4_parked.fowt --explore"], "explorer.html"),
+    "farms": (["run validation/shared_mooring/pair.fowt"], "plan_*.png"),
+    "optimisation": (["optimise tuscany"], "hulls.png"),
+    "fmu": (["fmu my_study/oc4.fowt -o oc4.fmu", "simulate oc4.fmu --duration 900"], "series.png"),
+    "controller": (
+        [
+            f"fmu {_OC4}/oc4_operating.fowt --controller none --interface cs -o turbine.fmu",
+            f"simulate turbine.fmu --controller {_OC4}/input/DISCON.IN --step 0.05"
+            f" --elevation {_OC4}/reference/op18.outb",
+        ],
+        "series.png",
+    ),
+    "validate": (["validate my_study/oc4.fowt"], "validation_white*rao*.png"),
+    "openfast": ([f"validate {_OC4}/oc4_records.fowt"], "validation_op18*histor*.png"),
+    "reference_data": (
+        [f"compare {_OC4}/oc4.fowt {_OC4}/reference/wn7_s1.outb --case white_noise"],
+        "spectra_*.png",
+    ),
+    "calibrate": (["calibrate my_study/oc4.fowt"], "validation_decays.png"),
+}
+OF_PYTHON = ("state_space", "sweep", "extending", "couple")  # their examples save PAGE.png
+
+
+def draw(page: str) -> None:
+    """Run the example of a page in a temporary folder, and store its figure."""
+    (source,) = (ROOT / "docs").glob(f"[ht]*/{page}.md")
+    blocks = _BLOCK.findall(source.read_text(encoding="utf-8"))
+    with TemporaryDirectory() as folder, contextlib.chdir(folder):
+        fowtio.start_study("my_study")
+        Path("validation").symlink_to(ROOT / "validation")
+        for _, title, text in blocks:
+            if title:
+                Path(title).write_text(text, encoding="utf-8")
+        if page in OF_PYTHON:
+            exec("\n".join(text for kind, _, text in blocks if kind == "python"), {})
+            plt.close("all")
+            image = Path(f"{page}.png")
+        else:
+            image = _of_commands(*OF_COMMANDS[page])
+        # A palette makes the file several times smaller.
+        Image.open(image).convert("RGB").quantize(128).save(FOLDER / f"{page}.png", optimize=True)
+
+
+def _of_commands(commands: list[str], pattern: str) -> Path:
+    has_report = not re.search("^simulate|--explore", commands[-1])
+    options = "-o out --images" if has_report else "-o out"
+    for command in [*commands[:-1], f"{commands[-1]} {options}"]:
+        done = subprocess.run([sys.executable, "-m", "fowtio", *shlex.split(command)])
+        if done.returncode not in (0, 3):  # a check that is not met has a figure too
+            sys.exit(f"fowtio {command} failed")
+    result = min(Path("out").rglob(pattern))
+    if result.suffix == ".png":
+        return result
+    browser = ["chromium", "--headless", "--no-sandbox", "--hide-scrollbars"]
+    size = [f"--window-size={_SCREEN}", "--virtual-time-budget=2000"]
+    subprocess.run(
+        [*browser, *size, "--screenshot=page.png", result.resolve().as_uri()], check=True
+    )
+    return Path("page.png")
+
+
+if __name__ == "__main__":
+    for name in sys.argv[1:] or [*OF_COMMANDS, *OF_PYTHON]:
+        draw(name)
