@@ -73,7 +73,7 @@ def generated_pages(root: Path) -> dict[str, str]:
     paragraphs = (f"{tables.CRITERION} {tables.headline(scores)}", tables.best_and_worst(scores))
     statement = "\n\n".join(textwrap.fill(text, 120) for text in paragraphs)
     blocks = [
-        ("README.md", "statement", statement),
+        ("README.md", "accuracy", tables.one_line(scores)),
         (_PAGE, "statement", statement),
         (_PAGE, "channels", markdown(tables.channel_summary(scores))),
         (_PAGE, "cases", markdown(tables.case_summary(scores))),

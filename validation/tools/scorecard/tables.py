@@ -41,6 +41,16 @@ def headline(scores: pd.DataFrame) -> str:
     )
 
 
+def one_line(scores: pd.DataFrame) -> str:
+    """Return the README's sentence on accuracy."""
+    held = (scores["verdict"] == HOLDS).mean()
+    return (
+        f"**Accuracy:** {100 * held:.0f} % of {len(scores)} channels agree with OpenFAST within 5 %"
+        " plus its sampling error ([scorecard](docs/validation/validation.md),"
+        " [limits](docs/reference/limits.md))."
+    )
+
+
 def gross_summary(scores: pd.DataFrame) -> Table:
     """List the channels of each load case with a gross error, and the warnings of that case."""
     rows = tuple(
