@@ -57,7 +57,7 @@ nav:
       - Your deck to RAOs in five minutes: tutorials/first_deck.md
       - From .lin, MAP and WAMIT or AQWA files: tutorials/without_a_deck.md
       - A spar from a drawing: tutorials/spar_from_a_drawing.md
-      - From a deck to a client report: tutorials/client_report.md
+      - From a deck to a design verdict: tutorials/client_report.md
       - Notebooks:
           - tutorials/notebooks/README.md
           - First run: tutorials/notebooks/1_first_run.md
@@ -76,11 +76,11 @@ nav:
       - Linearisation, MBC and Campbell diagram: how-to/linearise.md
       - State space for control design: how-to/state_space.md
       - Explore sea and wind: how-to/explore.md
-      - Load cases and lifetime: how-to/load_cases.md
+      - Design verdict and load cases: how-to/load_cases.md
       - Loads from a hindcast: how-to/hindcast.md
       - Mooring checks: how-to/mooring_checks.md
       - Several floaters with shared moorings: how-to/farms.md
-      - Site, fatigue and cost: how-to/site_and_fatigue.md
+      - Site conditions and cost: how-to/site_and_fatigue.md
       - Sweep design parameters: how-to/sweep.md
       - Optimisation: how-to/optimisation.md
       - FMU for co-simulation: how-to/fmu.md

@@ -116,7 +116,7 @@ def solved_once(model: Model, record: Hindcast, work: Work) -> Callable[..., Fat
     known = {case.name: row for case, row in zip(cases, rows, strict=True)}
 
     def evaluate(tolerance: float, seed: int = 0) -> FatigueStudy:
-        settings = fowtio.HindcastSettings(tolerance=tolerance, heel_limit=np.radians(4.0))
+        settings = fowtio.FatigueSettings(tolerance=tolerance, heel_limit=np.radians(4.0))
         seeded = replace(study, settings=replace(study.settings, seed=seed))
         with (
             patch.object(
@@ -125,7 +125,7 @@ def solved_once(model: Model, record: Hindcast, work: Work) -> Callable[..., Fat
             patch.object(hindcast, "contour_cases", side_effect=ValueError("not compared")),
         ):
             own = replace(model, source=replace(model.source, study=seeded))
-            return fowtio.fatigue_study(own, states=record, hindcast=settings)
+            return fowtio.fatigue_study(own, states=record, settings=settings)
 
     return evaluate
 

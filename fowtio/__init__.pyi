@@ -31,7 +31,6 @@ from fowtio.lifetime.contours.study import contour_study as contour_study
 from fowtio.lifetime.fatigue.results import FatigueSettings as FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study as fatigue_study
 from fowtio.lifetime.hindcast.record import read_hindcast as read_hindcast
-from fowtio.lifetime.hindcast.results import HindcastSettings as HindcastSettings
 from fowtio.lifetime.moorings.settings import LineSpecification as LineSpecification
 from fowtio.openfast.linearisation.linearise import linearise as linearise
 from fowtio.openfast.linearisation.mbc import mbc as mbc

@@ -15,6 +15,7 @@ from typing import NamedTuple
 import numpy as np
 import pandas as pd
 import pytest
+from browser import CHROMIUM
 from formats.series_samples import hawc2
 from typer.main import get_command
 
@@ -91,7 +92,7 @@ def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
         elif kind == "text":
             assert set(text.splitlines()) <= set(printed.splitlines())
         for line in text.splitlines() if kind == "console" else ():
-            printed += _run(cli, Command(line.removeprefix("fowtio ")))
+            printed += _run(cli, _command(line.removeprefix("fowtio ")))
     assert list(Path("results").glob("*/results.xlsx"))
 
 
@@ -162,12 +163,14 @@ def _commands(name: str) -> list[Command]:
     """Return the commands in the code blocks of a page, in their order."""
     text = PAGES[name].read_text(encoding="utf-8").replace("\\\n", " ")
     text = BLOCK.sub(lambda block: textwrap.indent(block[3], "    "), text)
-    commands = []
-    for line in re.findall(r"^ {4,}fowtio (.+)$", text, re.M):
-        status = re.search(r"# exit status (\d)", line)
-        arguments = shlex.join(shlex.split(line, comments=True))
-        commands.append(Command(arguments, int(status[1]) if status else 0))
-    return commands
+    return [_command(line) for line in re.findall(r"^ {4,}fowtio (.+)$", text, re.M)]
+
+
+def _command(line: str) -> Command:
+    """Return the command of a line, which prints no PDF on a machine without a browser."""
+    status = re.search(r"# exit status (\d)", line)
+    words = [word for word in shlex.split(line, comments=True) if CHROMIUM or word != "--pdf"]
+    return Command(shlex.join(words), int(status[1]) if status else 0)
 
 
 @pytest.fixture(scope="module")

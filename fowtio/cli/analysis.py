@@ -10,6 +10,7 @@ from fowtio.cli.options import (
     CASE,
     IMAGES,
     OUT,
+    PDF,
     WIND_SPEEDS,
     examples,
     folder_option,
@@ -41,6 +42,7 @@ def run(
     out: Annotated[Path | None, folder_option("results/NAME")] = None,
     figures: Annotated[bool, option("draw figures and write the report")] = True,
     images: IMAGES = False,
+    pdf: PDF = False,
     sheets: Annotated[
         bool, typer.Option("--sheets", help="add RAOs and spectra to the workbook")
     ] = False,
@@ -61,9 +63,11 @@ def run(
     from fowtio.study.building.operating_points import assemble_study
     from fowtio.study.study_file import load
 
+    if not figures:
+        refuse_options(context, "pdf", "--no-figures writes no report")
     if not explore:
-        return run_studies(cases, out, figures=figures, images=images, sheets=sheets)
-    refuse_options(context, "figures images sheets", "--explore writes no report")
+        return run_studies(cases, out, figures=figures, images=images, sheets=sheets, pdf=pdf)
+    refuse_options(context, "figures images sheets pdf", "--explore writes no report")
     if len(cases) > 2:
         raise typer.BadParameter("--explore shows one study or two")
     folder = output_folder(out, "_and_".join(case.stem for case in cases))

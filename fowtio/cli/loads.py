@@ -1,5 +1,6 @@
 """Commands that evaluate sites and lifetime loads."""
 
+from dataclasses import replace
 from math import radians
 from pathlib import Path
 from typing import Annotated
@@ -12,6 +13,7 @@ from fowtio.cli.options import (
     FIGURES,
     IMAGES,
     OUT,
+    PDF,
     examples,
     folder_option,
     option,
@@ -81,7 +83,8 @@ def contour(
 @app.command(
     epilog=examples(
         "loads my_study/oc4.fowt --site fino1",
-        "loads my_study/oc4.fowt --cases cases.csv --life 30",
+        "loads my_study/oc4.fowt --cases cases.csv --life 30 --heel-limit 10 --pdf",
+        "loads main.fst --cases scatter.csv --weibull 10.5 2.2 --turbulence B --cases storms.csv",
         "loads my_study/oc4.fowt --cases hindcast.csv --turbulence C --jobs 8",
         "loads my_study/oc4.fowt --site fino1 --strength lines.csv --broken-lines governing",
     )
@@ -93,13 +96,17 @@ def loads(
         str | None, option("site (.site, or a name) whose design load cases are evaluated")
     ] = None,
     cases: Annotated[
-        Path | None,
+        list[Path] | None,
         option(
             "table of load cases, Hs-Tp scatter matrix or hindcast record (.csv, .xlsx, .nc); "
-            "default: the load cases of the study"
+            "repeatable for tables and matrices; default: the load cases of the study"
         ),
     ] = None,
     wind_speed: Annotated[float | None, option("hub wind speed of rows without one [m/s]")] = None,
+    weibull: Annotated[
+        tuple[float, float] | None,
+        option("scale [m/s] and shape of the hub wind, for a scatter matrix without wind"),
+    ] = None,
     turbulence: Annotated[
         str | None,
         option("IEC class or intensity [%] of rows without one; default for a hindcast: B"),
@@ -118,20 +125,24 @@ def loads(
         float | None, option("compass bearing of +x for a record's directions [deg]; default: 90")
     ] = None,
     tolerance: Annotated[
-        float | None,
-        option("error of interpolated lifetime DELs [%]; 0 solves every row; default: 1"),
-    ] = None,
-    heel_limit: Annotated[
-        float | None, option("heel above which the time in a record is reported [deg]")
-    ] = None,
+        float, option("error of interpolated lifetime DELs [%]; 0 solves every row")
+    ] = 1.0,
+    offset_limit: Annotated[float | None, option("largest allowed offset [m]")] = None,
+    heel_limit: Annotated[float | None, option("largest allowed heel [deg]")] = None,
     acceleration_limit: Annotated[
-        float | None, option("the same for the horizontal nacelle acceleration [m/s2]")
+        float | None, option("largest allowed horizontal nacelle acceleration [m/s2]")
+    ] = None,
+    air_gap_limit: Annotated[
+        float | None, option("smallest air gap below AirGapPoints, or the tower base [m]")
+    ] = None,
+    broken_offset_limit: Annotated[
+        float | None, option("largest allowed offset with a broken line [m]")
     ] = None,
     curve: Annotated[str, option("S-N curve of DNV-RP-C203: B1 to W3")] = "D",
     environment: Annotated[
         str, option("air, seawater (cathodic protection) or free_corrosion")
     ] = "air",
-    life: Annotated[float, option("design life [years]")] = 25.0,
+    life: Annotated[float | None, option("design life [years]; default: 25")] = None,
     design_factor: Annotated[float, option("design fatigue factor (DFF) of the tower")] = 3.0,
     mooring_factor: Annotated[float, option("design fatigue factor (DFF) of chain and wire")] = 5.0,
     rope_factor: Annotated[float, option("design fatigue factor (DFF) of fibre ropes")] = 60.0,
@@ -178,19 +189,22 @@ def loads(
     dask: Annotated[str | None, option("address of a Dask scheduler (host:port)")] = None,
     figures: FIGURES = True,
     images: IMAGES = False,
+    pdf: PDF = False,
     out: Annotated[Path | None, folder_option("results/NAME_loads")] = None,
 ) -> Document:
-    """Fatigue, extremes and mooring checks of many load cases.
+    """Design verdict, fatigue and extremes of many load cases.
 
     The load cases are those of IEC 61400-3-2 for a site, or those of a table or a hindcast. An
-    interrupted run continues when the command is repeated. The exit status is 3 if a load case has
-    an error; a verdict that fails does not change it.
+    interrupted run continues when the command is repeated. Limits may also stand in the study.
+
+    The exit status is 3 if a load case has an error, or if you state a design life or a limit and
+    the design fails.
     """
+    from fowtio.alerts import FAILED
     from fowtio.lifetime.fatigue.report import fatigue_document
     from fowtio.lifetime.fatigue.results import FatigueSettings
     from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
     from fowtio.lifetime.handover import hand_over, with_handover
-    from fowtio.lifetime.hindcast.results import HindcastSettings
     from fowtio.lifetime.moorings.settings import read_line_strength
     from fowtio.lifetime.sources import read_cases
     from fowtio.lifetime.streaming import Work
@@ -200,17 +214,23 @@ def loads(
     from fowtio.study.site import load_site
     from fowtio.study.study_file import load
 
-    if site is not None and cases is not None:
+    if site is not None and cases:
         raise typer.BadParameter("give --site or --cases, not both")
     settings = FatigueSettings(
         detail=curve,
         environment=environment,
-        years=life,
+        years=FatigueSettings.years if life is None else life,
+        offset_limit=offset_limit,
+        heel_limit=heel_limit and radians(heel_limit),
+        acceleration_limit=acceleration_limit,
+        air_gap_limit=air_gap_limit,
+        broken_offset_limit=broken_offset_limit,
         design_factor=design_factor,
         mooring_factor=mooring_factor,
         section=tower_section(diameter, wall),
         concentration=concentration,
         method=method,
+        tolerance=tolerance / 100,
         mooring=mooring,
         mooring_diameter=mooring_diameter,
         line_strength=() if strength is None else read_line_strength(strength),
@@ -220,17 +240,13 @@ def loads(
         rope_factor=rope_factor,
         broken_lines=broken_lines,
     )
-    hindcast = None
-    if (tolerance, heel_limit, acceleration_limit) != (None, None, None):
-        hindcast = HindcastSettings(
-            tolerance=HindcastSettings.tolerance if tolerance is None else tolerance / 100,
-            heel_limit=heel_limit and radians(heel_limit),
-            acceleration_limit=acceleration_limit,
-        )
     model, place = build(load(case)), None if site is None else load_site(site)
+    first, *more = cases or [None]
     states = read_cases(
-        cases,
+        first,
         model.structure.hub_height,
+        more,
+        weibull=weibull,
         wind_speed=wind_speed,
         turbulence=turbulence,
         cut_in=cut_in,
@@ -245,15 +261,12 @@ def loads(
     with workers(jobs, dask) as run:
         work = Work(run, unfinished)
         lifetime = fatigue_study(
-            model,
-            place,
-            states=states,
-            settings=settings,
-            return_period=return_period,
-            hindcast=hindcast,
-            work=work,
+            model, place, states=states, settings=settings, return_period=return_period, work=work
         )
         document = with_handover(fatigue_document(lifetime), hand_over(lifetime, work), folder)
-    document = write_document(document, folder, figures=figures, images=images)
+    # Without any requirement of the user, the command only computes loads and checks nothing.
+    if lifetime.verdict.result == FAILED and (life or lifetime.settings.given_limits):
+        document = replace(document, passed=False)
+    document = write_document(document, folder, figures=figures, images=images, pdf=pdf)
     remove_files(unfinished, "?" * 32 + ".npz")
     return document

@@ -60,6 +60,9 @@ FIGURES = Annotated[bool, option("draw the figures of the report")]
 IMAGES = Annotated[
     bool, typer.Option("--images", help="also write the figures as PNG and SVG files")
 ]
+PDF = Annotated[
+    bool, typer.Option("--pdf", help="also print the report, with Chromium, Chrome or Edge")
+]
 JSON = Annotated[bool, typer.Option("--json", help="print one JSON document and nothing else")]
 DECK_LIBRARIES = Annotated[
     bool,

@@ -8,18 +8,17 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert, counted
+from fowtio.alerts import INFO, Alert, counted
 from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import write_file
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.lifetime.fatigue.study import FatigueStudy
-from fowtio.lifetime.load_cases import conditions_label, within_turbine_data
+from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.lifetime.load_table import Failure, LoadTable, load_table
 from fowtio.lifetime.streaming import Work
 from fowtio.progress import prefixed
-from fowtio.report.document import Document, Section, Verbatim
+from fowtio.report.document import Bullets, Document, Verbatim
 from fowtio.report.quantities import ROTOR_LOADS
-from fowtio.report.table import Table, table_of
 from fowtio.study.forms.writing import EditedFile, form_text
 from fowtio.study.load_cases import LOAD_CASES, load_case_row
 from fowtio.study.references import REFERENCE_TABLES
@@ -90,7 +89,8 @@ def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | No
     linearisation. Load cases that must be changed for this are solved again before the weighting.
     """
     loads, study = lifetime.loads, lifetime.source
-    if study.deck is None or study.parts.names or loads.model.changes:
+    changes = [name for name in loads.model.changes if not name.startswith("options.extras")]
+    if study.deck is None or study.parts.names or changes:
         return None
     governs = _governing(lifetime)
     hours = _representatives(loads, MAX_CASES - len(governs))
@@ -229,7 +229,8 @@ def with_handover(document: Document, handover: Handover | None, folder: Path) -
     """Return a document that also describes the study and writes it into its folder."""
     if handover is None:
         return document
-    tables, path = list(_tables(handover)), folder / FILE
+    path = folder / FILE
+    notes = list(_notes(handover))
     command = f'{counted(len(handover.cases), "load case")} for OpenFAST: fowtio openfast "{path}"'
     data = {
         "study": path,
@@ -240,10 +241,11 @@ def with_handover(document: Document, handover: Handover | None, folder: Path) -
     }
     return replace(
         document,
-        alerts=[*document.alerts, *_alerts(handover)],
-        sections=[*document.sections, Section("Hand-over to OpenFAST", tables)],
-        sheets=[*document.sheets, ("Hand-over", tables)],
-        closing=[*document.closing, Verbatim(command)],
+        alerts=[
+            *document.alerts,
+            *(Alert(severity=INFO, code="handover", message=x) for x in notes),
+        ],
+        details=[*document.details, Bullets("Hand-over", notes), Verbatim(command)],
         attachments={
             **document.attachments,
             FILE: lambda to: write_file(to, handover.text(folder)),
@@ -252,39 +254,21 @@ def with_handover(document: Document, handover: Handover | None, folder: Path) -
     )
 
 
-def _alerts(handover: Handover) -> Iterator[Alert]:
+def _notes(handover: Handover) -> Iterator[str]:
+    """Yield notes on the study for OpenFAST, which changes no result of `loads`."""
     for text in handover.obstacles:
-        yield Alert(severity=WARNING, code="handover", message=f"{FILE}: {text}")
+        yield f"{FILE}: {text}"
+    if handover.changed:
+        yield (
+            f"{FILE}: {counted(len(handover.changed), 'load case')} had to be changed for OpenFAST,"
+            " to one JONSWAP sea or to the wind speed of a linearisation. The weights allow for"
+            " this, but the extremes change."
+        )
     for case, reason in handover.failed:
-        text = f"{FILE} lacks the load case {case.name!r}, which fails when it is changed: {reason}"
-        yield Alert(severity=WARNING, code="handover", message=text)
+        yield f"{FILE} lacks the load case {case.name!r}, which fails when it is changed: {reason}"
     errors = {name: abs(error) for name, error in handover.errors.items() if name not in _BLADES}
     if errors and errors[worst := max(errors, key=errors.__getitem__)] > TOLERANCE:
-        yield Alert(
-            severity=WARNING,
-            code="handover",
-            message=f"The load cases of {FILE} miss the lifetime DEL of {worst} by "
-            f"{100 * errors[worst]:.1f} %.",
-            remedy="Correct the DELs of OpenFAST by the errors in the report.",
+        yield (
+            f"The load cases of {FILE} miss the lifetime DEL of {worst} by"
+            f" {100 * errors[worst]:.1f} %. Correct the DELs of OpenFAST by del_errors in JSON."
         )
-
-
-def _tables(handover: Handover) -> Iterator[Table]:
-    cells = {
-        "Load case": lambda case: case.name,
-        "Conditions": conditions_label,
-        "Hours per year [:.2f]": lambda case: case.hours,
-        "Governs the extreme of": lambda case: ", ".join(handover.governs.get(case.name, ())),
-    }
-    note = f"The load cases of {FILE}. Their hours are weights, not frequencies of occurrence."
-    if handover.changed:
-        note += (
-            f" {counted(len(handover.changed), 'load case')} had to be changed for OpenFAST: to one"
-            " JONSWAP sea of the same Hs and Tz or, without a controller, to the wind speed of a"
-            " linearisation. The weights allow for this, but the extremes change."
-        )
-    yield table_of("handover", "Load cases for OpenFAST", handover.cases, cells, note)
-    if errors := handover.errors:
-        cells = {"Channel": str, "Error [%]": lambda name: 100 * errors[name]}
-        note = "Lifetime DELs of the weighted load cases against those of all, both in this model."
-        yield table_of("handover_errors", "Error of the selection", errors, cells, note)

@@ -90,7 +90,9 @@ def site_settings(settings: Settings, site: Site) -> tuple[Settings, tuple[Alert
         return replace(settings, duration=duration), (note,)
     text = f"Extremes refer to {settings.duration:g} s, but the site's states last {duration:g} s."
     remedy = "Remove Duration from the study, or give it the site's value."
-    return settings, (Alert(severity=WARNING, code="site_duration", message=text, remedy=remedy),)
+    # Four times the duration raises the expected maximum of a Gaussian response by about 10 %.
+    severity = INFO if 1 / 4 < duration / settings.duration < 4 else WARNING
+    return settings, (Alert(severity=severity, code="site_duration", message=text, remedy=remedy),)
 
 
 def within_turbine_data(

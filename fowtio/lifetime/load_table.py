@@ -73,9 +73,9 @@ class LoadTable:
         """Fractions (s,) of the time."""
         return np.array([case.hours for case in self.cases]) / self.year
 
-    def doubt(self, concerns: Callable[[LoadCase], object] = lambda case: True) -> str:
-        """Return a sentence on the failed load cases that meet a condition; empty without any."""
-        if not (cases := [failure.case for failure in self.failed if concerns(failure.case)]):
+    def doubt(self) -> str:
+        """Return a sentence on the failed load cases; empty without any."""
+        if not (cases := [failure.case for failure in self.failed]):
             return ""
         percent = 100 * sum(case.hours for case in cases) / self.year
         share = f", with a probability of {percent:.3g} %" if percent else ""

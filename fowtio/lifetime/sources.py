@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -22,8 +23,12 @@ _OF_RECORDS = ("wind_height", "shear", "x_bearing")
 _HEAD = 1 << 16  # bytes in which the headings are sought
 
 
-def read_cases(path: Path | None, hub_height: float, **options: Any) -> LoadCases | Hindcast | None:
+def read_cases(
+    path: Path | None, hub_height: float, more: Sequence[Any] = (), **options: Any
+) -> LoadCases | Hindcast | None:
     """Read a file with the `Conditions` that are not None; the turbulence is a text.
+
+    The load cases of `more` tables or matrices are appended.
 
     Raises
     ------
@@ -46,9 +51,16 @@ def read_cases(path: Path | None, hub_height: float, **options: Any) -> LoadCase
         except ValueError:
             raise ModelError(f"--turbulence is {text!r}, expected {TURBULENCE.expected}") from None
     conditions = Conditions(**given)
-    return (
-        read_hindcast(path, hub_height, conditions) if record else read_load_cases(path, conditions)
-    )
+    if more and any(map(is_record, [path, *more])):
+        raise ModelError("a hindcast record cannot be combined with other files of load cases")
+    if record:
+        if conditions.weibull:
+            raise ModelError("--weibull applies only to a scatter matrix, not to a hindcast record")
+        return read_hindcast(path, hub_height, conditions)
+    tables = [read_load_cases(file, conditions) for file in (path, *more)]
+    cases = LoadCases(case for table in tables for case in table)
+    cases.alerts = tuple(alert for table in tables for alert in table.alerts)
+    return cases
 
 
 def is_record(path: Path) -> bool:

@@ -132,6 +132,8 @@ class Cover:
         Kind of analysis, and the study or file that was analysed.
     lead : str
         Opening paragraph.
+    one_page : bool
+        The cover is printed as a page of its own, and errors and warnings follow it.
     inputs : sequence of Path
         Input files, the study file first; they are listed with their SHA-256.
     command : str
@@ -144,7 +146,8 @@ class Cover:
     lead: str = ""
     verdicts: Sequence[Verdict] = ()
     cards: Sequence[Card] = ()
-    tables: Sequence[Table | HeatMap | None] = ()
+    tables: Sequence[Block] = ()
+    one_page: bool = False
     inputs: Sequence[Path] = ()
     command: str = ""
 

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import os
 import re
+import shutil
+import subprocess
 from contextlib import suppress
 from dataclasses import replace
 from html import unescape
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from fowtio.atomic import atomic_folder, inside, write_file
 from fowtio.errors import OutputError
@@ -16,15 +20,32 @@ from fowtio.report.html import to_html
 from fowtio.report.provenance import sha256
 from fowtio.report.workbook import Numbers, write_workbook
 
+BROWSERS = (
+    *("chromium", "chromium-browser", "google-chrome", "chrome", "microsoft-edge", "msedge"),
+    # On macOS and Windows, browsers are not on the search path.
+    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+    "/Applications/Microsoft Edge.app/Contents/MacOS/Microsoft Edge",
+    "/Applications/Chromium.app/Contents/MacOS/Chromium",
+    "C:/Program Files/Google/Chrome/Application/chrome.exe",
+    "C:/Program Files (x86)/Microsoft/Edge/Application/msedge.exe",
+)
+_PRINT_TIME = 300  # s; only ends a browser that hangs
+
 
 def write_document(
-    document: Document, folder: str | Path | None, *, figures: bool = True, images: bool = False
+    document: Document,
+    folder: str | Path | None,
+    *,
+    figures: bool = True,
+    images: bool = False,
+    pdf: bool = False,
 ) -> Document:
     """Write a document and return it with its `files`. Nothing is written without a folder.
 
     The files of an earlier document of the same name are removed; other files stay. If anything
     fails, the folder remains unchanged. `figures` are drawn into the report. With `images`, or if
-    there is no report, they are also written as PNG and SVG files.
+    there is no report, they are also written as PNG and SVG files. With `pdf`, the report is also
+    printed; if that fails, all other files are written and the reason is the document's `error`.
     """
     if folder is None:
         return document
@@ -44,10 +65,39 @@ def write_document(
             pictures = draw_all(document.drawings, temporary / "figures" if as_files else None)
         if document.cover is not None:
             log.info("writing the report")
+            if pdf:  # first, so that the report lists the PDF and the next run removes it
+                try:
+                    _print_pdf(to_html(document, pictures, {}), temporary / f"{report.stem}.pdf")
+                except OutputError as error:
+                    remedy = f"All other files are written; print {report} from a browser."
+                    document = replace(document, error=OutputError(f"{error}. {remedy}"))
             digests = {name: sha256(temporary / name) for name in _contents(temporary)}
             write_file(temporary / report.name, to_html(document, pictures, digests))
         written = [report.parent / name for name in _contents(temporary)]
     return replace(document, files=[*written, *document.files])
+
+
+def _print_pdf(page: str, target: Path) -> None:
+    """Print an HTML page with an installed browser; raise OutputError if that is not possible."""
+    browser = next(filter(None, map(shutil.which, BROWSERS)), None)
+    if browser is None:
+        raise OutputError("--pdf needs Chromium, Chrome or Edge, but none of them was found")
+    log.info("printing the PDF")
+    # A browser that is installed as a snap has its own /tmp, so it works beside the target.
+    with TemporaryDirectory(dir=target.parent.absolute(), ignore_cleanup_errors=True) as folder:
+        source = write_file(Path(folder, "page.html"), page)
+        printed = source.with_suffix(".pdf")
+        command = [browser, "--headless", "--no-pdf-header-footer", f"--print-to-pdf={printed}"]
+        command += [f"--user-data-dir={folder}/profile", "--disable-background-networking"]
+        if os.name == "posix" and os.geteuid() == 0:
+            command.append("--no-sandbox")  # the browser refuses its sandbox to root
+        try:
+            subprocess.run(
+                [*command, source.as_uri()], capture_output=True, check=True, timeout=_PRINT_TIME
+            )
+            write_file(target, printed.read_bytes())
+        except (OSError, subprocess.SubprocessError) as error:
+            raise OutputError(f"{browser} did not print the PDF") from error
 
 
 def _contents(folder: Path) -> list[str]:

@@ -24,6 +24,7 @@ from fowtio.alerts import (
     by_severity,
     counted,
     notes_of,
+    plausibility,
     similar,
 )
 from fowtio.report.document import (
@@ -87,6 +88,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         logo=_logo(cover.commission),
         verdicts=verdicts,
         alerts=alerts_html(alerts),
+        plausibility=plausibility(document.alerts),
         tables=tables,
         notes=len(sections) - 1 if any(each.items for each in notes) else None,
         sections=sections,

@@ -12,6 +12,8 @@ from html import escape
 from itertools import zip_longest
 from typing import Any
 
+from fowtio.alerts import SIGNS
+
 ROW = "unit of the row"  # of a column whose units are in the column "Unit"
 
 _NARROW = 9  # characters: headings are not broken into narrower lines
@@ -223,7 +225,7 @@ class Table:
         )
         names = [f' data-name="{escape(c.heading)}"' if size else "" for c in self.columns]
         body = "\n".join(
-            f"<tr{_html_class('sum' if row[0] == 'Sum' else '')}>"
+            f"<tr{_html_class(_row_style(row))}>"
             + "".join(
                 f"<td{_html_class('n' if right else short)}{name}>{escape(text)}</td>"
                 for text, right, name in zip(row, numeric, names, strict=True)
@@ -309,6 +311,12 @@ def _html_width(columns: Sequence[Column], text: Sequence[Sequence[str]]) -> flo
         cells = [min(len(row[k]), _SHORT) for row in text]
         total += max([*cells, *map(len, column.name.split()), len(column.unit)], default=0) + 3
     return total
+
+
+def _row_style(row: Sequence[str]) -> str:
+    """Return the style of a sum, or of the verdict whose sign begins the last cell."""
+    results = (result for result, sign in SIGNS.items() if row[-1].startswith(sign))
+    return "sum" if row[0] == "Sum" else next(results, "")
 
 
 def _html_class(name: str) -> str:

@@ -30,6 +30,7 @@ def run_studies(
     figures: bool = True,
     images: bool = False,
     sheets: bool = False,
+    pdf: bool = False,
 ) -> Document:
     """Read all studies, then analyse and write them. One that fails does not stop the others.
 
@@ -40,6 +41,8 @@ def run_studies(
         with a folder per study.
     figures, images, sheets : bool
         See `write_results`. Without figures there is no report.
+    pdf : bool
+        Whether the report is also printed.
 
     Raises
     ------
@@ -59,7 +62,7 @@ def run_studies(
         try:
             folder = out if out is not None and single else _subfolder(out, label)
             with prefixed("" if single else label):
-                documents[label] = _run(study, folder, figures, images, sheets)
+                documents[label] = _run(study, folder, figures, images, sheets, pdf)
         except FowtioError as error:
             errors.append(error)
     if not documents:
@@ -72,7 +75,9 @@ def _subfolder(out: Path | None, label: str) -> Path:
     return inside(out or inside(".", "results"), *map(safe_name, label.split("/")))
 
 
-def _run(study: Study, folder: Path, figures: bool, images: bool, sheets: bool) -> Document:
+def _run(
+    study: Study, folder: Path, figures: bool, images: bool, sheets: bool, pdf: bool
+) -> Document:
     if study.farm is not None:
         farm = run_farm(build_farm(study))
         document = farm_document(farm, "report")
@@ -93,7 +98,7 @@ def _run(study: Study, folder: Path, figures: bool, images: bool, sheets: bool) 
         attachments=attachments,
         data={**document.data, "folder": folder},
     )
-    return write_document(document, folder, figures=figures, images=images)
+    return write_document(document, folder, figures=figures, images=images, pdf=pdf)
 
 
 def _combined(errors: Sequence[FowtioError]) -> FowtioError:
@@ -113,6 +118,7 @@ def _overview(documents: Mapping[str, Document], errors: Sequence[FowtioError]) 
         for block in document.summary
         if isinstance(block, Table) and block.name == "summary"
     ]
+    errors = [*errors, *(document.error for document in documents.values() if document.error)]
     folders = [str(document.data["folder"]) for document in documents.values() if document.files]
     return Document(
         parts=[

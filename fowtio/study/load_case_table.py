@@ -9,7 +9,9 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from fowtio.alerts import INFO, WARNING, Alert, counted
+import numpy as np
+
+from fowtio.alerts import INFO, Alert, counted
 from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.metocean.columns import (
@@ -21,7 +23,7 @@ from fowtio.formats.metocean.columns import (
 from fowtio.formats.text import is_number, number, read_lines
 from fowtio.study.forms.form import REQUIRED, Form, read_table
 from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, TURBULENCE, parse_load_cases
-from fowtio.study.scatter_matrix import Rows, is_scatter_matrix, scatter_rows
+from fowtio.study.scatter_matrix import Rows, WindClass, is_scatter_matrix, scatter_rows
 from fowtio.study.site import Site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import peak_period_of
@@ -75,6 +77,7 @@ _UNITS = {  # size of other units, by the unit of a column
 }
 _DECIMAL_COMMA = re.compile(r"^([-+]?\d+),(\d+ ?%?)$")
 _THOUSANDS = re.compile(r"[1-9]\d{0,2}\.\d{3}")
+_RAREST_WIND = 1e-4  # probability of exceedance, about an hour in a year
 _ROUNDING = 0.02  # by which rounded probabilities may add up to more than 1
 
 
@@ -86,6 +89,8 @@ class Conditions:
     ----------
     wind_speed : float or None
         At hub height [m/s], for rows without one, such as those of a scatter matrix.
+    weibull : (float, float) or None
+        Scale [m/s] and shape of the wind speed at hub height, for a scatter matrix without wind.
     turbulence : str, float or None
         As in `LoadCase`, for rows without one. A record has class B by default.
     cut_in, cut_out : float
@@ -104,6 +109,7 @@ class Conditions:
     """
 
     wind_speed: float | None = None
+    weibull: tuple[float, float] | None = None
     turbulence: str | float | None = None
     cut_in: float = Site.cut_in
     cut_out: float = Site.cut_out
@@ -113,7 +119,11 @@ class Conditions:
 
     def __post_init__(self) -> None:
         speeds = f"{self.cut_in:g} and {self.cut_out:g} m/s"
+        scale, shape = self.weibull or (10.0, 2.0)
         for valid, text in (
+            (2 < scale < 20, "the Weibull scale comes first, and must be from 2 to 20 m/s"),
+            (1 <= shape <= 5, "the Weibull shape must be from 1 to 5"),
+            (not (self.weibull and self.wind_speed), "give a wind speed or --weibull, not both"),
             (0 <= self.cut_in < self.cut_out, f"cut-in and cut-out are {speeds}; they must ascend"),
             (0 <= (self.wind_speed or 0) < 100, "the wind speed must be from 0 to 100 m/s"),
             (self.wind_height is None or self.wind_height > 0, "the wind height must be above 0"),
@@ -122,6 +132,18 @@ class Conditions:
         ):
             if not valid:
                 raise ModelError(text)
+
+    def wind_classes(self) -> list[WindClass]:
+        """Return the Weibull distribution in classes of 2 m/s that end at cut-in and cut-out."""
+        if self.weibull is None:
+            return []
+        scale, shape = self.weibull
+        highest = scale * (-np.log(_RAREST_WIND)) ** (1 / shape)
+        edges = np.union1d(np.arange(0.0, highest + 2, 2.0), [self.cut_in, self.cut_out])
+        below = 1 - np.exp(-((edges / scale) ** shape))
+        below[edges >= highest] = 1.0  # the last class includes all higher wind
+        middles = (edges[:-1] + edges[1:]) / 2
+        return list(zip(middles.tolist(), below[:-1].tolist(), below[1:].tolist(), strict=True))
 
     def idles(self, wind_speed: Any) -> Any:
         """Return whether wind speeds (...) [m/s] lie outside the operating range."""
@@ -158,11 +180,12 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
     if len(rows) < 2:
         raise FormatError(path, expected="headings and a load case in each row below them")
     if is_scatter_matrix(rows[0][1]):
-        rows, alerts = scatter_rows(path, rows)
+        rows, alerts = scatter_rows(path, rows, conditions.wind_classes())
         if conditions.wind_speed is None and not any(row[1] for _, row in rows[1:]):
-            text, remedy = "The scatter matrix has no wind.", "Give --wind-speed and --turbulence."
-            alerts.append(Alert(severity=WARNING, code="load_table", message=text, remedy=remedy))
+            alerts.append(_note("The scatter matrix has no wind, so the turbine is parked."))
             conditions = replace(conditions, wind_speed=0.0)
+    elif conditions.weibull:
+        alerts.append(_note(f"The wind distribution has no effect on the table {path.name}."))
     table = _Columns(path, rows)
     alerts += [*table.derive(), *table.complete(conditions)]
     contents = read_table(LOAD_CASE_FILE, path, table.rows())

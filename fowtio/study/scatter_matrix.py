@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 from pathlib import Path
 
@@ -17,11 +17,18 @@ from model.conventions import HOURS_PER_YEAR
 Rows = list[tuple[int, list[str]]]
 """Line and cells of the rows of a table, the headings first."""
 
+WindClass = tuple[float, float, float]
+"""Wind speed [m/s] of a class, and the probabilities of less wind than its two ends."""
+
 _DECIMAL = r"\d+(?:[.,]\d+)?"
 _CLASS = re.compile(rf"({_DECIMAL})(?:\s*(?:-|–|to)\s*({_DECIMAL}))?")
 _AXIS = re.compile(r"(?<![a-z])(hs|hm0|tp|tz|tm02)(?![a-z])\s*([\[(][a-z]+[\])])?", re.IGNORECASE)
 _WIND = re.compile(
     rf"\b(?:wind ?speed|[uv](?:hub)?)\s*[=:]?\s*({_CLASS.pattern})\s*(.*)", re.IGNORECASE
+)
+_PAIRING = (
+    "Wind and waves are paired by equal probability of exceedance: the highest seas of the scatter"
+    " matrix occur in the strongest wind of the Weibull distribution. Both distributions are kept."
 )
 _TOTALS = ("sum", "total", "all", "σ")
 
@@ -31,11 +38,14 @@ def is_scatter_matrix(headings: list[str]) -> bool:
     return len(headings) > 1 and bool(_CLASS.fullmatch(headings[1]))
 
 
-def scatter_rows(path: Path, rows: Rows) -> tuple[Rows, list[Alert]]:
+def scatter_rows(
+    path: Path, rows: Rows, winds: Sequence[WindClass] = ()
+) -> tuple[Rows, list[Alert]]:
     """Return a row for every cell above zero, and alerts on the sum of all cells.
 
     The corner of a matrix names the quantity of its rows, that of its columns, and optionally a
-    wind speed, as in "Hs / Tp U=12". Several matrices follow one another.
+    wind speed, as in "Hs / Tp U=12". Several matrices follow one another. A matrix without a wind
+    speed is divided among the classes of `winds`, if there are any.
 
     Raises
     ------
@@ -47,6 +57,14 @@ def scatter_rows(path: Path, rows: Rows) -> tuple[Rows, list[Alert]]:
     total = sum(entry for _, _, entry in found)
     if not total:
         raise FormatError(path, rows[0][0], expected="a scatter matrix with entries above zero")
+    note = f"The entries of the scatter matrix add up to {total:.6g}, which is taken as all time."
+    alerts = [Alert(severity=INFO, code="load_table", message=note), *_conditional(found)]
+    alerts += _doubts(rows, found)
+    if winds:
+        if any(cells[0] for _, cells, _ in found):
+            raise FormatError(path, rows[0][0], expected="a matrix without wind beside --weibull")
+        found = list(_with_wind(found, 1 if axes[0][0] in "Hh" else 2, winds))
+        alerts.append(Alert(severity=INFO, code="load_table", message=_PAIRING))
     headings, table = ["Name", "WindSpeed", *axes, "Hours"], []
     lines: dict[str, int] = {}
     for line, cells, entry in found:
@@ -57,10 +75,25 @@ def scatter_rows(path: Path, rows: Rows) -> tuple[Rows, list[Alert]]:
             raise FormatError(path, line, expected="each class once", found=found_at, hint=hint)
         lines[name] = line
         table.append((line, [name, *cells, repr(HOURS_PER_YEAR * entry / total)]))
-    note = f"The entries of the scatter matrix add up to {total:.6g}, which is taken as all time."
-    alerts = [Alert(severity=INFO, code="load_table", message=note), *_conditional(found)]
-    alerts += _doubts(rows, found)
     return [(rows[0][0], headings), *table], alerts
+
+
+def _with_wind(
+    entries: list[tuple[int, list[str], float]], height: int, winds: Sequence[WindClass]
+) -> Iterator[tuple[int, list[str], float]]:
+    """Divide every entry among the wind speeds that have the same quantiles as its Hs.
+
+    `height` is the index of Hs among the cells. At a given Hs, the period is independent of wind.
+    """
+    total = sum(entry for _, _, entry in entries)
+    for line, cells, entry in entries:
+        level = float(cells[height])
+        low = sum(x for _, other, x in entries if float(other[height]) < level) / total
+        high = sum(x for _, other, x in entries if float(other[height]) <= level) / total
+        for speed, start, end in winds:
+            overlap = min(high, end) - max(low, start)
+            if overlap > 1e-12:  # less is a rounding error
+                yield line, [f"{speed:g}", *cells[1:]], entry * overlap / (high - low)
 
 
 def _warning(message: str, remedy: str) -> Alert:

@@ -149,6 +149,7 @@ _POINTS = Kind(
 _FREQUENCIES = opened(_read_frequencies, "a file with one frequency (Hz) in a line")
 _MATRICES = opened(lambda path: TurbineEntry(path=path, table=read_turbine_table(path)))
 _HZ = number("Hz", above=0)
+_LENGTH = number("m", above=0)
 _COUNTS = {key: number(whole=True, minimum=minimum) for key, minimum in MINIMUM_COUNTS.items()}
 _NFREQ = number(whole=True, minimum=MINIMUM_COUNTS["frequency_count"], maximum=20000)
 _DRAG, _LOW, _SPECTRUM = choice(DRAG_MODELS), choice(LOW_FREQUENCY), choice(WIND_SPECTRA)
@@ -261,6 +262,34 @@ class Commission:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
+class DesignLimits:
+    """The user's limits for the design verdict, in SI units; None where there is none."""
+
+    offset_limit: float | None = entry("OffsetLimit", _LENGTH, "largest allowed offset", None)
+    heel_limit: float | None = entry(
+        "HeelLimit", number("deg", above=0), "largest allowed heel", None
+    )
+    acceleration_limit: float | None = entry(
+        "AccelerationLimit",
+        number("m/s^2", above=0),
+        "largest allowed horizontal acceleration of the nacelle",
+        None,
+    )
+    air_gap_limit: float | None = entry(
+        "AirGapLimit", _LENGTH, "smallest air gap below AirGapPoints, or the tower base", None
+    )
+    broken_offset_limit: float | None = entry(
+        "BrokenOffsetLimit", _LENGTH, "largest allowed offset with a broken line", None
+    )
+
+    @property
+    def given_limits(self) -> dict[str, Any]:
+        """The limits that are not None, by the names of their attributes."""
+        limits = {value.key: getattr(self, value.key) for value in entries(DesignLimits)}
+        return {name: limit for name, limit in limits.items() if limit is not None}
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
 class Study:
     """Study of one floating turbine, or of a farm.
 
@@ -318,6 +347,7 @@ class Study:
     references: tuple[Reference, ...] = ()
     decays: tuple[DecayReference, ...] = ()
     published: tuple[tuple[str, float], ...] = ()
+    limits: DesignLimits = field(default_factory=DesignLimits)
     commission: Commission = field(default_factory=Commission)
     farm: FarmLayout | None = None
 
@@ -456,6 +486,7 @@ STUDY_FILE = Form(
             FormTable("NPub", "published", "published periods", _PERIODS),
         ),
         "REFERENCES": REFERENCE_TABLES,
+        "DESIGN LIMITS": entries(DesignLimits),
         "REPORT": entries(Commission),
     },
 )
@@ -520,6 +551,7 @@ def load(path: str | Path) -> Study:
         decays=decays,
         rotor=rotor,
         published=tuple((row["mode"], row["period"]) for row in contents["published"]),
+        limits=contents.make(DesignLimits),
         commission=contents.make(Commission),
         farm=farm,
     )

@@ -71,7 +71,8 @@ def test_the_deck_has_the_ropes_and_floats_at_its_draft(new):
         )
     loads = fowtio.fatigue_study(model, states=[replace(STORM, safety=1.35)])
     assert loads.loads.statistics.select(["PtfmHeave"]).mean.item() == pytest.approx(0, abs=0.02)
-    assert [v.result for v in loads.moorings.verdicts.values()] == ["passed", "passed"]
+    assert loads.criteria["Line tension"].utilisation < 1
+    assert loads.criteria["Rope length on the seabed"].result == "passed"
     assert loads.strengths[1].breaking_load == pytest.approx(new.moorings.sections[1].breaking_load)
     assert not [a for a in loads.alerts if a.code.startswith(("mooring", "line", "asym", "anchor"))]
 

@@ -61,3 +61,8 @@ def test_one_load_case_without_turbulence_is_named(year, turbulence):
 def test_a_year_needs_wind_and_waves(year, change, words):
     (alert,) = basis_alerts([replace(s, **change) for s in year])
     assert words in str(alert)
+
+
+def test_one_wind_speed_is_no_lifetime(year):
+    (alert,) = basis_alerts([s if s.parked else replace(s, wind_speed=12.0) for s in year])
+    assert alert.code == "fatigue_wind"

@@ -329,9 +329,13 @@ def test_the_command_writes_report_workbook_and_json(oc4_folder, tmp_path):
         str(tmp_path),
     ]
     result = CliRunner().invoke(app, arguments)
-    assert result.exit_code == 0, result.output
+    assert result.exit_code == 3, result.output
     document = json.loads(result.stdout)
-    assert document["life_years"] == 20
+    assert (document["life_years"], document["verdict"]["result"]) == (20, "failed")
+    assert document["criteria"][0]["value"] == document["tower"]["fatigue_life_years"]
+    report = (tmp_path / "loads.html").read_text("utf-8")
+    assert report.count("<table") <= 8
+    assert report.count("<figure") <= 6
     assert document["total_hours"] == pytest.approx(HOURS_PER_YEAR)
     assert len(document["tower"]["damage"]) == 36
     assert document["tower"]["worst_damage"] == max(document["tower"]["damage"])

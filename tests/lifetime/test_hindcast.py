@@ -83,9 +83,9 @@ def test_a_contour_below_a_row_of_a_shorter_record_gives_a_warning(years, warnin
     assert ["underestimates low:" in alert.message for alert in alerts] == [True] * warnings
 
 
-def invoke(*words):
+def invoke(*words, status=0):
     result = CliRunner().invoke(app, [*map(str, words), "--json"])
-    assert result.exit_code == 0, result.output
+    assert result.exit_code == status, result.output
     return json.loads(result.stdout)
 
 
@@ -108,12 +108,18 @@ def evaluated(oc4_folder, tmp_path_factory):
         patch.setattr(handover, "MAX_CASES", 6)
         # Too few rows for a fit: the highest sea of each wind stands for the contour.
         patch.setattr(results, "contour_cases", lambda record, *_: record.cases()[3::4])
-        return invoke("loads", oc4_folder / "oc4.fowt", "--cases", folder / "record.csv", *options)
+        return invoke(
+            "loads", oc4_folder / "oc4.fowt", "--cases", folder / "record.csv", *options, status=3
+        )
 
 
 def test_the_damage_and_the_extremes_belong_to_the_rows_that_cause_them(evaluated):
     found = evaluated["hindcast"]
-    assert (found["rows"], evaluated["states"], len(evaluated["verdicts"])) == (8, 8, 4)
+    assert (found["rows"], evaluated["states"]) == (8, 8)
+    criteria = {row["name"]: row for row in evaluated["criteria"]}
+    assert (evaluated["verdict"]["result"], criteria["Heel"]["result"]) == ("failed", "failed")
+    assert criteria["Heel"]["value"] == pytest.approx(found["extremes"]["PtfmHeel"]["largest"])
+    assert criteria["Nacelle acceleration"]["doubt"] == "no extreme load case"
     by_direction, by_month = (found["damage_by"][key] for key in ("wind_direction", "time"))
     assert (by_direction["classes"], by_direction["time"]) == ([[240], [270]], [0.5, 0.5])
     assert (
@@ -148,13 +154,6 @@ def test_the_handed_over_study_gives_the_lifetime_dels_and_the_input_of_openfast
         assert abs(error) < 0.03
     invoke("openfast", study, "--input-only", "--duration", 10, "-o", tmp_path / "runs")
     assert len(list(tmp_path.glob("runs/2021*/*.fst"))) == len(cases)
-
-
-def test_options_of_a_hindcast_need_one(oc4):
-    with pytest.raises(fowtio.ModelError, match="only to a hindcast"):
-        fowtio.fatigue_study(oc4, hindcast=fowtio.HindcastSettings(heel_limit=0.1))
-    with pytest.raises(fowtio.ModelError, match="above 0"):
-        replace(fowtio.HindcastSettings(), heel_limit=0.0)
 
 
 def test_a_row_without_current_keeps_it_in_the_hand_over_and_in_openfast(oc4, tmp_path):

@@ -9,7 +9,6 @@ import pytest
 import fowtio
 from fowtio.analysis.model import ModelOptions
 from fowtio.lifetime.fatigue.report import fatigue_document
-from fowtio.lifetime.fatigue.verdicts import LifeCheck
 from fowtio.lifetime.gains import EDGES, HEADINGS, Gains, gains
 from fowtio.lifetime.interpolation import results, sampling
 from fowtio.lifetime.interpolation.population import table_population
@@ -143,14 +142,6 @@ def test_a_table_is_long_if_its_rows_cannot_be_solved_in_batches():
     assert list(map(results.is_long, tables)) == [False, True, False, True]
 
 
-def test_a_part_does_not_pass_by_less_than_the_error_of_the_interpolation():
-    known = {"part": "Tower", "channel": "", "factor": 1, "years": 25, "coverage": 1, "worst": ""}
-    checks = [LifeCheck(life=life, error=0.04, **known) for life in (24.9, 25.9, 26.1)]
-    titles = [check.verdict.title for check in checks]
-    assert titles == ["Tower: fail", "Tower: inconclusive", "Tower: pass"]
-    assert "error of up to 4 %" in checks[1].reason
-
-
 def test_the_spectra_of_many_seas_are_those_of_each():
     height, period = np.array([4.0, 4.0, 1.0]), np.array([7.0, 8.5, 12.0])
     each = [wave_spectrum(sea(h, p), OMEGA) for h, p in zip(height, period, strict=True)]
@@ -181,7 +172,7 @@ def test_a_long_table_has_the_dels_and_the_extremes_of_all_its_rows(oc4, monkeyp
     cases.append(replace(base, name="storm", hours=5.0, safety=1.35, design_case="1.6"))
     quick = replace(oc4, settings=fowtio.Settings(del_method="dirlik", frequency_count=150))
     found, exact = (
-        fowtio.fatigue_study(quick, states=cases, hindcast=fowtio.HindcastSettings(tolerance=x))
+        fowtio.fatigue_study(quick, states=cases, settings=fowtio.FatigueSettings(tolerance=x))
         for x in (0.03, 0.0)
     )
     assert exact.interpolation is None

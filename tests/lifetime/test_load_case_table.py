@@ -21,7 +21,8 @@ from fowtio.lifetime.fatigue.governing import merged_alerts
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study
-from fowtio.lifetime.fatigue.tables import design_table, verdict_table
+from fowtio.lifetime.fatigue.tables import design_table
+from fowtio.lifetime.interpolation.results import Interpolation
 from fowtio.lifetime.load_cases import conditions_label, dominant_sea, total_height
 from fowtio.lifetime.load_table import Failure, load_table
 from fowtio.report.folder import write_document
@@ -32,6 +33,7 @@ from fowtio.results.histories import synthesised_series
 from fowtio.results.rainflow import rainflow_del
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.load_case_table import read_load_cases
+from fowtio.study.study_file import DesignLimits
 
 pytestmark = pytest.mark.extended
 
@@ -99,8 +101,8 @@ def test_only_the_blade_root_is_extrapolated(study):
 
 
 def test_the_headlines_have_the_rotor_loads_and_each_line_once(study):
-    cards = {card.label for card in fatigue_document(study).cover.cards}
-    assert {"Blade-root moment edgewise", "Tower-base torsion", "Yaw-bearing tilt moment"} <= cards
+    shown = set(fatigue_document(study).summary[-1].column("Quantity"))
+    assert {"Blade-root moment edgewise", "Tower-base torsion", "Yaw-bearing tilt moment"} <= shown
     assert [each.line.channel for each in study.lines] == ["T[1]", "T[2]", "T[3]"]
     assert "T_a[1]" in study.design.channels
 
@@ -185,33 +187,69 @@ def test_alike_warnings_are_one(study):
     assert "no governing load case" in other.message
 
 
-def test_a_life_below_the_design_life_fails(linear, study):
-    """The factor that makes the damage of the worst point exactly one, a little less and more."""
-    case, states = linear, [replace(study.loads.cases[0], hours=8760)]
-    worst = fatigue_study(case, states=states).tower.total.max()
-    for factor, verdict in ((0.99 / worst, "pass"), (1.01 / worst, "fail")):
-        found = fatigue_study(case, states=states, settings=FatigueSettings(design_factor=factor))
-        tower, *lines = found.checks
-        assert tower.passed == (verdict == "pass")
-        assert verdict_table(found.checks).column("Verdict")[0].split()[1] == verdict
-        assert "Load case op12 (12.0 m/s, Hs 2.10 m, Tp 9.0 s) causes 100 %" in tower.reason
-        assert [line.factor for line in lines] == [found.settings.mooring_factor] * 3
+def tower_row(study, utilisation):
+    """The criterion of the tower with the design fatigue factor that gives a utilisation."""
+    settings = FatigueSettings(design_factor=utilisation / study.tower.total.max())
+    return replace(study, settings=settings).criteria["Tower fatigue life"]
+
+
+def test_a_life_below_the_design_life_fails(study):
+    for utilisation, result in ((0.99, "passed"), (1.01, "failed")):
+        row = tower_row(study, utilisation)
+        assert (row.result, row.limit) == (result, 25)
+        assert (row.utilisation, row.value) == pytest.approx((utilisation, 25 / utilisation))
+        assert row.case is study.loads.cases[study.tower.by_case[:, study.worst].argmax()]
+
+
+def test_a_part_does_not_pass_by_less_than_the_error_of_the_interpolation(study):
+    bound = Interpolation(rows=9, solved=4, errors={}, damage_error=0.04, alerts=())
+    rows = [tower_row(replace(study, interpolation=bound), 25 / x) for x in (24.9, 25.9, 26.1)]
+    assert [row.result for row in rows] == ["failed", "attention", "passed"]
 
 
 def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(linear, study):
     """With component and diameter given, nothing is assumed."""
-    assert "strength assumed" in study.checks[1].verdict.title
-    assert "--mooring-diameter" in study.checks[1].reason
-    assert "assumed" not in study.checks[0].verdict.title
-    diameter = study.strengths[0].diameter
-    case, states = linear, [replace(study.loads.cases[0], hours=8760)]
-    lives = []
+    assert study.criteria["Line fatigue life"].doubt == "strength assumed"
+    assert not study.criteria["Tower fatigue life"].doubt
+    diameter, rows = study.strengths[0].diameter, []
     for size in (diameter, 2 * diameter):
         given = FatigueSettings(mooring="studless_chain", mooring_diameter=size)
-        found = fatigue_study(case, states=states, settings=given)
-        assert "ssumed" not in str(found.checks[1].verdict.title + found.checks[1].reason)
-        lives.append(found.checks[1].life)
-    assert lives[1] == pytest.approx(4**3 * lives[0])  # stress over the area, slope 3 of chains
+        found = fatigue_study(linear, states=study.loads.cases[:2], settings=given)
+        rows.append(found.criteria["Line fatigue life"])
+    assert [row.doubt for row in rows] == ["", ""]
+    # stress over the area, slope 3 of chains
+    assert rows[1].value == pytest.approx(4**3 * rows[0].value)
+    damage = found.lines[1].damage.total.max()
+    assert rows[1].utilisation == pytest.approx(found.settings.mooring_factor * damage)
+
+
+def test_the_design_passes_only_if_every_criterion_is_judged_and_met(linear, study):
+    """The limits of the study apply unless the settings have their own."""
+    chain = fowtio.LineSpecification(
+        lines=("1", "2", "3"), component="studless_chain", diameter=0.2, breaking_load=3e7
+    )
+    limits = DesignLimits(offset_limit=30.0, heel_limit=1e-3, acceleration_limit=5.0)
+    settings = FatigueSettings(years=0.1, line_strength=(chain,), heel_limit=0.2, air_gap_limit=1.0)
+    found = fatigue_study(
+        replace(linear, limits=limits), states=study.loads.cases, settings=settings
+    )
+    assert [row.result for row in found.criteria.values()] == 7 * ["passed"]
+    assert found.verdict.result == "passed"
+    offset, gap = found.criteria["Offset"], found.criteria["Air gap"]
+    extremes = found.loads.statistics.select(["PtfmOffset", "RelElev1"]).maximum[2:].max(axis=0)
+    assert offset.utilisation == pytest.approx(extremes[0] / 30)
+    assert (gap.value, gap.case.name) == (pytest.approx(10 - extremes[1]), "storm")
+    for change, result in (
+        ({"offset_limit": None}, "attention"),
+        ({"offset_limit": 0.99 * offset.value}, "failed"),
+        ({"air_gap_limit": 1.01 * gap.value}, "failed"),
+    ):
+        assert replace(found, settings=replace(found.settings, **change)).verdict.result == result
+    error = Alert(severity="error", code="unstable", message="", states=("storm",))
+    wrong = replace(found, loads=replace(found.loads, alerts=(error,)))
+    assert [row.result for row in wrong.criteria.values()][2:] == 5 * ["attention"]
+    with pytest.raises(ModelError, match="heel limit is 0"):
+        FatigueSettings(heel_limit=0.0)
 
 
 def with_states(study, **changes):
@@ -226,14 +264,15 @@ def with_states(study, **changes):
 def test_no_output_has_a_life_without_a_verdict(study, changes, stated, tmp_path, capsys):
     wrong = with_states(study, **changes)
     write_document(fatigue_document(wrong), tmp_path, figures=False)
-    print_document(fatigue_document(wrong))
+    print_document(fatigue_document(wrong), details=True)
     book = str([list(sheet.values) for sheet in openpyxl.load_workbook(tmp_path / "loads.xlsx")])
     for text in (capsys.readouterr().out, (tmp_path / "loads.html").read_text("utf-8"), book):
-        assert "No fatigue verdict" in text
+        assert "no valid lifetime" in text
         assert stated in text
-        assert not re.search(r"[Ff]atigue life|(✓|(?<!intact):) pass\b|'pass'|>pass<", text)
+        assert not re.search(r"Fatigue life|fatigue life is|✓ pass", text)
     document = plain(fatigue_document(wrong))
-    assert document["verdicts"] == []
+    lives = [(row["value"], row["result"]) for row in document["criteria"][:2]]
+    assert lives == 2 * [(None, "attention")]
     assert document["tower"]["fatigue_life_years"] is None
 
 
@@ -241,38 +280,38 @@ def test_an_error_in_a_fatigue_load_case_prevents_the_verdict(study):
     for name, expected in (("op12", False), ("storm", True)):
         error = Alert(severity="error", code="unstable", message="", states=(name,))
         loads = replace(study.loads, alerts=(error,))
-        assert bool(replace(study, loads=loads).checks) is expected
+        assert replace(study, loads=loads).has_verdict is expected
 
 
 def test_no_verdict_ignores_a_failed_load_case(study):
     """A pass becomes inconclusive; a failure remains, because more damage cannot undo it."""
     lost = replace(study.loads.cases[0], name="lost", hours=6.0)
     wrong = replace(study, loads=replace(study.loads, failed=(Failure(lost, "Diverged."),)))
-    for utilisation, word in ((0.5, "inconclusive"), (1.01, "fail")):
-        settings = FatigueSettings(design_factor=utilisation / study.tower.total.max())
-        found = replace(wrong, settings=settings)
-        assert found.checks[0].verdict.title == f"Tower base: {word}"
-        assert "1 load case, with a probability of 0.0684 %" in found.checks[0].reason
+    rows = [tower_row(wrong, utilisation) for utilisation in (0.5, 1.01)]
+    assert [row.result for row in rows] == ["attention", "failed"]
+    assert "1 load case, with a probability of 0.0684 %" in wrong.alerts[0].message
 
 
 def test_a_pass_must_not_depend_on_missing_hours(study):
     """The hours cover 85 % of the year."""
     short = with_states(study, hours=0.85 * 8760 / 2)
-    for utilisation, word in ((0.84, "pass"), (0.86, "inconclusive"), (1.01, "fail")):
-        settings = FatigueSettings(design_factor=utilisation / study.tower.total.max())
-        assert replace(short, settings=settings).checks[0].verdict.title == f"Tower base: {word}"
+    rows = [tower_row(short, utilisation) for utilisation in (0.84, 0.86, 1.01)]
+    assert [row.result for row in rows] == ["passed", "attention", "failed"]
 
 
 def test_unconservative_settings_are_named(oc4_folder, study):
     case = fowtio.load(oc4_folder / "oc4.fowt")
-    year = replace(study.loads.cases[1], hours=8760)
+    year = study.loads.cases[:2]
     found = fatigue_study(
         replace(case, dofs=case.dofs[:6]),
-        states=[year, replace(year, name="blank", hours=0)],
+        states=[*year, replace(year[1], name="blank", hours=0)],
         settings=FatigueSettings(concentration=0.5),
     )
-    text = " ".join(a.message for a in found.alerts if a.code == "fatigue_assumption")
-    assert re.search(r"tower is rigid.*--concentration is 0.5.*\(blank\)", text)
+    text = " ".join(
+        a.message for a in found.alerts if a.code in ("safety_factor", "fatigue_assumption")
+    )
+    assert re.search(r"--concentration is 0.5.*tower is rigid.*\(blank\)", text)
+    assert found.criteria["Tower fatigue life"].doubt == "no tower resonance"
 
 
 def test_the_command_names_the_governing_case(oc4_folder, table, tmp_path):

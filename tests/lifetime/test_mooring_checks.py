@@ -11,6 +11,7 @@ import pytest
 import fowtio
 from fowtio import FatigueSettings, LineSpecification, LoadCase, SeaState
 from fowtio.errors import CaseError, ModelError
+from fowtio.lifetime.fatigue.basis import extremes_doubt
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.moorings.broken import broken_lines
 from fowtio.lifetime.moorings.settings import read_line_strength
@@ -62,9 +63,9 @@ def test_utilisation_and_verdict_follow_from_the_factors_and_the_mbl(model, stud
             line_strength=(given,), uls_factors=(1.2, 2.0), capacity_factor=0.9
         )
         own = fowtio.fatigue_study(model, states=[SEVERE], settings=settings)
-        verdict = own.moorings.verdicts["intact"]
+        row = own.criteria["Line tension"]
         assert own.moorings.intact[1].utilisation == pytest.approx(1 / factor)
-        assert (verdict.result, "assumed" in verdict.title + verdict.reason) == (result, False)
+        assert (row.result, row.where, row.doubt) == (result, "line 2", "")
     assert own.design.extreme[0, own.design.channels.index("T[2]")] == pytest.approx(design)
     assert settings.source("uls_factors") == "given by the user"
     assert settings.source("als_factors").startswith("DNV-ST-0119")
@@ -75,24 +76,23 @@ def test_no_line_passes_without_the_factors_of_the_uls(study):
         (found,) = study.moorings.extremes.values()
         return replace(study.moorings, extremes={replace(SEVERE, safety=safety): found})
 
-    assert checks(1.35).verdicts["intact"].result == "passed"
-    assert "inconclusive" in checks(1.0).verdicts["intact"].title
+    everyday = replace(study.loads, cases=(replace(SEVERE, safety=1.0),))
+    assert (extremes_doubt(study.loads), extremes_doubt(everyday)) == ("", "no extreme load case")
     larger, normal = (checks(safety).intact[1].utilisation for safety in (1.5, 1.35))
     assert larger == pytest.approx(normal * 1.5 / 1.35)
 
 
-def test_one_assumed_strength_is_named_in_the_verdict(model, study):
+def test_one_assumed_strength_prevents_a_pass(model, study):
     given = LineSpecification(lines=("1", "2"), breaking_load=6e6)
     strengths = line_strengths(model.mooring, FatigueSettings(line_strength=(given,)))
-    verdict = replace(study.moorings, strengths=strengths).verdicts["intact"]
-    assert verdict.title.endswith("strength assumed")
-    assert "assumed for line 3," in verdict.reason
+    found = replace(study, moorings=replace(study.moorings, strengths=strengths))
+    row = found.criteria["Line tension"]
+    assert (row.where, row.result, row.doubt) == ("line 2", "attention", "strength assumed")
 
 
-def test_turbulence_as_a_fraction_allows_no_pass(model, study):
+def test_turbulence_as_a_fraction_allows_no_pass(model):
     misread = fowtio.fatigue_study(model, states=[replace(SEVERE, turbulence=0.0014, hours=0.0)])
-    assert study.moorings.verdicts["intact"].result == "passed"
-    assert "inconclusive" in misread.moorings.verdicts["intact"].title
+    assert misread.criteria["Line tension"].doubt == "no turbulence"
 
 
 def test_components_are_recognised(taut):
@@ -129,15 +129,15 @@ def test_taut_legs_lift_their_anchors_along_their_chord(taut_study):
     assert [(a.line, a.uplift) for a in anchors] == [("1", True), ("4", True), ("7", True)]
     assert np.radians(1) < chord - anchors[1].angle < np.radians(4)
     assert anchors[1].vertical == pytest.approx(anchors[1].tension * np.sin(anchors[1].angle))
-    assert taut_study.moorings.verdicts["seabed_contact"].result == "passed"
+    assert taut_study.criteria["Rope length on the seabed"].result == "passed"
 
 
 def test_a_slack_rope_on_the_seabed_fails(taut):
     slack = taut.scaled("mooring.length", np.tile([1.0, 1.06, 1.0], 3))
     slack = replace(slack, mooring=replace(slack.mooring, dynamics=None))
-    checks = fowtio.fatigue_study(slack, states=[replace(WAVES, hours=0.0)]).moorings
-    assert checks.verdicts["seabed_contact"].result == "failed"
-    assert "lies on the seabed" in checks.verdicts["seabed_contact"].reason
+    found = fowtio.fatigue_study(slack, states=[replace(WAVES, hours=0.0)])
+    row = found.criteria["Rope length on the seabed"]
+    assert (row.result, row.value > 0, found.verdict.result) == ("failed", True, "failed")
 
 
 def test_damage_on_a_t_n_curve_is_that_of_the_del(taut_study):
@@ -158,9 +158,10 @@ def test_damage_is_continuous_along_a_leg(taut_study):
 
 
 def test_a_rope_without_a_curve_has_no_fatigue_verdict(model):
-    found = fowtio.fatigue_study(model, states=[SEVERE], settings=FatigueSettings(mooring="nylon"))
-    assert [check.part for check in found.checks] == ["Tower base"]
-    assert any("no fatigue verdict: no curve" in alert.message for alert in found.alerts)
+    year = [replace(SEVERE, name=f"u{u}", wind_speed=u, hours=4380) for u in (8.0, 11.0)]
+    found = fowtio.fatigue_study(model, states=year, settings=FatigueSettings(mooring="nylon"))
+    row = found.criteria["Line fatigue life"]
+    assert (row.value, row.result, row.doubt) == (None, "attention", "no fatigue curve")
 
 
 def test_a_broken_line_agrees_with_moorpy(oc4_folder):
@@ -178,13 +179,15 @@ def test_the_floater_drifts_free_without_its_only_line(model, study):
     found = replace(study, moorings=replace(study.moorings, broken=(broken,)))
     assert found.alerts[0].severity == "error"
     assert "Without line 2, the platform drifts free" in found.alerts[0].message
-    assert found.moorings.verdicts["broken_line"].result == "failed"
+    assert found.criteria["Tension with a broken line"].result == "failed"
     assert not fatigue_document(found).passed
 
 
 def test_the_command_checks_broken_lines(cli, oc4_folder, tmp_path):
     cases, lines = tmp_path / "cases.csv", tmp_path / "lines.csv"
-    cases.write_text("Name,WindSpeed,Turbulence,Hs,Tp,Hours,Safety\nrated,11,B,2,9,8760,1.35\n")
+    cases.write_text(
+        "Name,WindSpeed,Turbulence,Hs,Tp,Hours,Safety\nrated,11,B,2,9,4380,1.35\nlow,8,B,2,9,4380,0\n"
+    )
     lines.write_text("Lines,Diameter [m],MBL [kN],Source\n1 2 3,0.076,6001,certificate\n")
     options = "--cases", cases, "--strength", lines, "--broken-lines", "governing", "--json"
     done = cli(
@@ -202,11 +205,14 @@ def test_the_command_checks_broken_lines(cli, oc4_folder, tmp_path):
     found = json.loads(done.out)["moorings"]
     assert found["lines"]["2"]["breaking_load"] == 6.001e6
     assert found["lines"]["2"]["source"] == "certificate"
-    assert "transient after the failure is left out" in found["verdicts"]["broken_line"]["reason"]
+    report = (tmp_path / "out" / "loads.html").read_text("utf-8")
+    assert "transient after the failure is left out" in report
     first, upwind, _ = found["broken_line"]
     assert (upwind["broken"], upwind["position"][0] > 700) == ("line 2", True)
-    offset = f"The offset reaches {upwind['maximum_offset']:.0f} m"
-    assert offset in found["verdicts"]["broken_line"]["reason"]
+    rows = {row["name"]: row for row in json.loads(done.out)["criteria"]}
+    tension, offset = rows["Tension with a broken line"], rows["Offset with a broken line"]
+    assert (offset["value"], offset["doubt"]) == (upwind["maximum_offset"], "no limit")
+    assert (tension["utilisation"] < 1, tension["result"]) == (True, "attention")
     dynamic = first["maximum_tension"] - first["mean_tension"]
     assert first["utilisation"] == pytest.approx(
         (first["mean_tension"] + 1.25 * dynamic) / 0.95 / 6.001e6

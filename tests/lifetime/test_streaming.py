@@ -133,7 +133,8 @@ def test_the_command_reports_a_failed_row_with_its_probability(oc4_folder, tmp_p
     assert (name, probability) == ("feet", pytest.approx(0.02))
     assert "Hs 50 m" in reason
     assert data["alerts"][0]["code"] == "failed_load_case"
-    assert "Mooring strength, intact: inconclusive" in (out / "loads.html").read_text("utf-8")
+    tension = next(row for row in data["criteria"] if row["name"] == "Line tension")
+    assert (tension["result"], tension["doubt"]) == ("attention", "load cases failed")
     assert "probability of 2 %. The selection lacks" in (out / "handover.fowt").read_text("utf-8")
     assert not (out / "unfinished").exists()
 

@@ -8,6 +8,7 @@ from html import unescape
 import openpyxl
 import pytest
 import typer
+from browser import needs_chromium
 from typer.testing import CliRunner
 
 from fowtio.alerts import ATTENTION, FAILED, INFO, PASSED, WARNING, Alert, Verdict
@@ -203,3 +204,22 @@ def test_presentation(passed, status, monkeypatch):
     found = json.loads(data.stdout)
     assert (found["period"], found["units"]) == (17.5, {"period": "s"})
     assert found["alerts"][0]["code"] == "trial"
+
+
+@needs_chromium
+@pytest.mark.extended
+def test_the_pdf_is_printed_and_a_later_report_removes_it(tmp_path):
+    document = replace(DOCUMENT, cover=replace(DOCUMENT.cover, one_page=True))
+    written = write_document(document, tmp_path, figures=False, pdf=True)
+    (pdf,) = (file for file in written.files if file.suffix == ".pdf")
+    assert len(re.findall(rb"/Type /Page\b", pdf.read_bytes())) == 2  # the cover, and the rest
+    assert sorted(tmp_path.iterdir()) == sorted(written.files)
+    write_document(document, tmp_path, figures=False)
+    assert not pdf.exists()
+
+
+def test_without_a_browser_the_other_files_are_written(tmp_path, monkeypatch):
+    monkeypatch.setattr("fowtio.report.folder.BROWSERS", ())
+    written = write_document(DOCUMENT, tmp_path, figures=False, pdf=True)
+    assert "Chromium, Chrome or Edge" in str(written.error)
+    assert written.files == write_document(DOCUMENT, tmp_path, figures=False).files

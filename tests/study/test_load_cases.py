@@ -6,7 +6,7 @@ import pytest
 
 from fowtio.analysis.load_case import Operation
 from fowtio.cli.inspection import inspection_document
-from fowtio.errors import CaseError, FowtioError
+from fowtio.errors import CaseError, FormatError, FowtioError
 from fowtio.study.load_case_table import Conditions, read_load_cases
 from fowtio.study.load_cases import Parked
 from model.environment.sea import moments, wave_spectrum
@@ -171,12 +171,31 @@ def test_scatter_matrices(tmp_path):
 
     plain = read(tmp_path, "Hs \\ Tp,6,8,Sum\n0-2,10,,10\n2-4,0,40,40\nSum,10,40,50\n")
     assert cells(plain) == [(0, 1, 6, 2), (0, 3, 8, 8)]
-    assert [alert.severity for alert in plain.alerts if "no wind" in alert.message] == ["warning"]
+    assert any("no wind" in alert.message for alert in plain.alerts)
     turned = read(tmp_path, "Tp [s] / Hs [m],1,3\n6,2,0\n8,0,8\n", wind_speed=9, turbulence="C")
     assert cells(turned) == [(9, 1, 6, 2), (9, 3, 8, 8)]
     assert turned[0].turbulence == "C"
     blocks = read(tmp_path, "Hs/Tp U=8;6\n1;0,3\n\nHs/Tp U=30;9\n5;0,7\n")
     assert cells(blocks) == [(8, 1, 6, 3), (30, 5, 9, 7)]
+
+
+@pytest.mark.parametrize("text", ["Hs/Tp,6,8\n1,3,1\n3,0,6\n", "Tp/Hs,1,3\n6,3,0\n8,1,6\n"])
+def test_a_weibull_wind_is_paired_with_the_waves_by_its_quantiles(tmp_path, text):
+    """The lower seas have 40 % of the time, and 40 % of the wind is below 7.15 m/s."""
+    cases = read(tmp_path, text, weibull=(10.0, 2.0), turbulence="B")
+    speed, height, period, hours = np.transpose(
+        [(c.wind_speed, c.sea.significant_height, c.sea.peak_period, c.hours) for c in cases]
+    )
+    share = hours / 8766
+    assert [share.sum(), share[height == 1].sum(), share[period == 6].sum()] == pytest.approx(
+        [1, 0.4, 0.3]
+    )
+    for edge in (4, 12, 25):
+        assert share[speed > edge].sum() == pytest.approx(np.exp(-((edge / 10) ** 2)))
+    assert speed[height == 1].max() == speed[height == 3].min() == 7
+    assert [bool(case.parked) for case in cases] == list((speed < 4) | (speed > 25))
+    with pytest.raises(FormatError, match="without wind"):
+        read(tmp_path, "Hs/Tp U=8,6\n1,3\n", weibull=(10.0, 2.0))
 
 
 def test_the_turbine_idles_outside_its_range_unless_the_row_says_otherwise(tmp_path):

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
+from math import ceil
 from pathlib import Path
 
 from fowtio.lifetime.contours import tables
@@ -10,9 +12,10 @@ from fowtio.lifetime.contours.figures import pair_drawings, site_drawings
 from fowtio.lifetime.contours.pair import PairStudy
 from fowtio.lifetime.contours.record_fit import record_notes
 from fowtio.lifetime.contours.study import ContourStudy
-from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
+from fowtio.report.document import Bullets, Cover, Document, Figures, Rows, Section
+from fowtio.report.quantities import display_unit
 from fowtio.report.serialise import plain
-from fowtio.report.table import number
+from fowtio.report.table import Table, number
 from fowtio.study.site import SITE_FILE, write_site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.metocean.joint_distribution import UNITS, JointDistribution
@@ -31,9 +34,15 @@ def _site_document(study: ContourStudy) -> Document:
     worst = tables.worst_table(study.worst) if study.worst else None
     rows = [
         ("depth", f"{number(site.depth, 'm', 0)} m"),
-        ("return period", f"{study.return_period:g} years, β = {study.beta:.4f}"),
+        ("return period", f"{study.return_period:g} years, β = {study.beta:.3f}"),
         ("hub wind speeds", f"{low:.2f} to {high:.2f} m/s"),
+        ("largest Hs", f"{study.surface[..., 1].max():.2f} m"),
     ]
+    if study.worst is not None:
+        unit, factor = display_unit(study.worst.unit)
+        conditions = "{:.1f} m/s, Hs {:.2f} m, Tp {:.1f} s".format(*study.worst.state)
+        largest = f"{study.worst.value * factor:.4g} {unit} at {conditions}"
+        rows.append((f"largest {study.worst.channel}", largest))
     return Document(
         name="contour",
         title=site.title,
@@ -43,11 +52,12 @@ def _site_document(study: ContourStudy) -> Document:
             lead=f"The {study.return_period:g}-year contour of wind speed, significant "
             "wave height Hs and peak period Tp follows from their joint distribution by the "
             "inverse first-order reliability method (IFORM).",
-            cards=_site_cards(study),
+            tables=[Rows("Key results", rows)],
             inputs=[] if fit else [site.path],
         ),
         alerts=study.worst.alerts if study.worst else (),
-        summary=[Rows("", rows), fit, isolines, marginals, worst, Bullets("Notes", notes)],
+        summary=[Rows("Key results", rows), _thinned(isolines), marginals],
+        details=[isolines, worst, fit, Bullets("Notes", notes)],
         sections=[
             Section("Design points", [isolines, marginals, Figures(["isolines_plan"])]),
             Section("Governing sea state", [worst]),
@@ -64,6 +74,12 @@ def _site_document(study: ContourStudy) -> Document:
         attachments={site.path.stem + SITE_FILE.suffix: partial(write_site, site)} if fit else {},
         data=_site_data(study),
     )
+
+
+def _thinned(table: Table) -> Table:
+    """Return a table with at most eight evenly spaced rows, among them the last."""
+    step = ceil(len(table.rows) / 8)
+    return replace(table, rows=table.rows[::-step][::-1])
 
 
 def _site_data(study: ContourStudy) -> dict:
@@ -119,10 +135,10 @@ def _pair_document(study: PairStudy) -> Document:
         cover=Cover(
             kind="Environmental contours of two quantities",
             origin=f"Record {source}",
-            cards=[_period_card(study)],
             tables=[extremes],
         ),
-        summary=[fit, extremes, Bullets("Notes", study.notes)],
+        summary=[extremes],
+        details=[fit, Bullets("Notes", study.notes)],
         sections=[
             Section("Contours", [Figures(["contours"])]),
             Section("Goodness of fit", [fit, Figures(["fit_qq"])]),
@@ -146,31 +162,6 @@ def _pair_document(study: PairStudy) -> Document:
             "units": {"variables": [UNITS[n] for n in study.names], "return_period": "years"},
         },
     )
-
-
-def _site_cards(study: ContourStudy) -> list[Card]:
-    highest = max(study.isolines, key=lambda i: i.max_hs)
-    return [
-        _period_card(study),
-        Card(
-            label="Largest Hs in operation",
-            value=f"{highest.max_hs:.2f} m",
-            note=f"Tp {highest.tp_at_max_hs:.2f} s at {highest.hub_wind_speed:g} m/s",
-        ),
-        Card(
-            label="Largest wind speed", value=f"{study.hub_range[1]:.1f} m/s", note="at hub height"
-        ),
-        Card(
-            label="Largest Hs",
-            value=f"{study.surface[..., 1].max():.2f} m",
-            note="at any wind speed",
-        ),
-    ]
-
-
-def _period_card(study: ContourStudy | PairStudy) -> Card:
-    years = f"{study.return_period:g} years"
-    return Card(label="Return period", value=years, note=f"reliability index β = {study.beta:.3f}")
 
 
 def _limits(study: ContourStudy | PairStudy) -> list[str]:

@@ -10,6 +10,8 @@ from fowtio.alerts import WARNING, Alert, counted, has_errors
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulence_intensity
+from fowtio.lifetime.load_cases import NORMAL
+from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.load_case_table import LEAP_YEAR_HOURS, MIN_COVERAGE
 from model.conventions import HOURS_PER_YEAR
 
@@ -17,6 +19,8 @@ MAX_MISREAD_INTENSITY = 0.01  # any fraction that is read as per cent gives at m
 MIN_MEAN_INTENSITY = 0.04  # offshore means are 5 % and more; σ in m/s read as per cent is 1 to 3 %
 CUT_IN = 4.0  # m/s; slower wind causes no fatigue of a parked turbine
 MAX_INACTIVE = 0.5  # of the hours; wind is this often below cut-in only for means below 4.3 m/s
+FAILED_CASES = "load cases failed"
+_WEIBULL = "a scatter matrix takes its wind from --weibull."
 
 
 def total_hours(cases: Iterable[LoadCase]) -> float:
@@ -44,17 +48,22 @@ def basis_alerts(cases: Sequence[LoadCase]) -> tuple[Alert, ...]:
     fatigue = [case for case in cases if case.hours]
     if not fatigue:
         return ()
-    return (*_hours(fatigue), *_turbulence(fatigue), *_conditions(fatigue))
+    conditions = [*_conditions(fatigue)] or _single_wind(fatigue)
+    return (*_hours(fatigue), *_turbulence(fatigue), *conditions)
 
 
-def extremes_doubt(cases: Sequence[LoadCase], alerts: Sequence[Alert]) -> str:
-    """Return why the extremes of load cases cannot show that a part is strong enough, or ""."""
-    if invalid := [case for case in cases if has_errors(alerts, case.name)]:
-        return f"The results of {listed_cases(invalid)} have errors."
-    windy = (case for case in cases if case.wind_speed > CUT_IN)
-    options = ModelOptions()
-    if steady := [s for s in windy if turbulence_intensity(s, options) <= MAX_MISREAD_INTENSITY]:
-        return f"The turbulence intensity is 1 % or less in {listed_cases(steady)}."
+def extremes_doubt(loads: LoadTable) -> str:
+    """Return in a few words why the extremes of load cases allow no pass; empty if they do."""
+    if any(failure.case.safety for failure in loads.failed):
+        return FAILED_CASES
+    if any(has_errors(loads.alerts, case.name) for case in loads.cases):
+        return "load cases have errors"
+    # The storms of a design have the factor of normal design situations; everyday seas have none.
+    if all(case.safety < NORMAL for case in loads.cases):
+        return "no extreme load case"
+    windy = (case for case in loads.cases if case.wind_speed > CUT_IN)
+    if any(turbulence_intensity(case, ModelOptions()) <= MAX_MISREAD_INTENSITY for case in windy):
+        return "no turbulence"
     return ""
 
 
@@ -63,7 +72,7 @@ def no_verdict(code: str, reason: str, remedy: str, cases: Iterable[LoadCase] = 
     return Alert(
         severity=WARNING,
         code=code,
-        message=f"No fatigue verdict: {reason}.",
+        message=f"{reason}, so there is no fatigue verdict.",
         remedy=remedy,
         states=tuple(case.name for case in cases),
     )
@@ -106,15 +115,15 @@ def _turbulence(cases: Sequence[LoadCase]) -> Iterator[Alert]:
     windy = [s for s in cases if s.wind_speed > (0.0 if s.parked is None else CUT_IN)]
     intensity = {s: turbulence_intensity(s, ModelOptions()) for s in windy}
     if steady := [s for s in windy if not intensity[s]]:
-        yield no_verdict(code, f"there is no turbulence in {listed_cases(steady)}", remedy, steady)
+        yield no_verdict(code, f"There is no turbulence in {listed_cases(steady)}", remedy, steady)
     if weak := [s for s in windy if 0 < intensity[s] <= MAX_MISREAD_INTENSITY]:
         largest = 100 * max(intensity[s] for s in weak)
-        reason = f"the turbulence intensity is at most {largest:.2g} % in {listed_cases(weak)}"
+        reason = f"The turbulence intensity is at most {largest:.2g} % in {listed_cases(weak)}"
         yield no_verdict(code, reason, remedy, weak)
     if windy and not steady and not weak:
         mean = np.average([intensity[s] for s in windy], weights=[s.hours for s in windy])
         if mean < MIN_MEAN_INTENSITY:
-            reason = f"the mean turbulence intensity is only {100 * mean:.2g} %"
+            reason = f"The mean turbulence intensity is only {100 * mean:.2g} %"
             yield no_verdict(code, reason, f"{remedy} It is not the standard deviation in m/s.")
 
 
@@ -123,10 +132,19 @@ def _conditions(cases: Sequence[LoadCase]) -> Iterator[Alert]:
     still = [
         s for s in cases if all(x.kind == "still" or x.significant_height == 0 for x in s.seas)
     ]
-    for found, text, columns in (
-        (stopped, "the turbine does not operate", "WindSpeed and Turbine"),
-        (still, "there are no waves", "Hs and Spectrum"),
+    for found, text, remedy in (
+        (stopped, "The turbine does not operate", f"Check WindSpeed and Turbine; {_WEIBULL}"),
+        (still, "There are no waves", "Check the columns Hs and Spectrum."),
     ):
         if (fraction := total_hours(found) / total_hours(cases)) > MAX_INACTIVE:
             reason = f"{text} in {100 * fraction:.0f} % of the hours"
-            yield no_verdict("fatigue_conditions", reason, f"Check the columns {columns}.", found)
+            yield no_verdict("fatigue_conditions", reason, remedy, found)
+
+
+def _single_wind(cases: Sequence[LoadCase]) -> Iterator[Alert]:
+    """Object to one operating wind speed: the life changes several times over with its choice."""
+    speeds = {case.wind_speed for case in cases if case.parked is None} - {0.0}
+    if len(speeds) == 1:
+        reason = f"The turbine operates at only one wind speed, {speeds.pop():g} m/s"
+        remedy = f"Give load cases from cut-in to cut-out; {_WEIBULL}"
+        yield no_verdict("fatigue_wind", reason, remedy)

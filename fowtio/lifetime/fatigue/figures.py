@@ -22,11 +22,14 @@ from fowtio.report.chart import (
 )
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import ROTOR_LOADS, panel_label, tension_channels
+from fowtio.results.scene.drawing import draw_scene
+from fowtio.results.scene.of_model import model_scene
 from model.loads.resultants import BASE_MOMENT
 
 
 def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
     """Draw all figures of a lifetime."""
+    yield draw_scene(model_scene(study.loads.model))
     if study.hindcast:
         yield hindcast_drawing(study.hindcast)
     elif np.any(study.design.equivalent):
@@ -93,13 +96,14 @@ def _damage_by_wind(study: LifetimeLoads) -> Drawing:
 def _damage_around(study: LifetimeLoads) -> Drawing:
     """Damage around the tower base."""
     angle = np.degrees([*study.angles, study.angles[0] + 2 * np.pi])
-    curve = Curve(x=angle, y=np.append(study.tower.total, study.tower.total[0]))
+    damage = study.tower.total * study.settings.design_factor
+    curve = Curve(x=angle, y=np.append(damage, damage[0]))
     x = Axis(low=-8.0, high=368.0, step=90.0, label="Angle from +x towards +y [deg]")
     panel = single_panel(f"Damage in {study.tower.years:g} years", [curve], x, width=FULL)
     return Drawing(
         name="damage_around",
         group="fatigue",
         title="Damage around the tower base",
-        caption="Fatigue damage without the design factor.",
+        caption="Damage times the design fatigue factor, which is the utilisation.",
         figure=Chart(panels=[panel]),
     )

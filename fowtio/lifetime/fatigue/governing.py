@@ -20,10 +20,14 @@ from fowtio.alerts import (
     without_values,
 )
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.operating_point import operating_points
 from fowtio.lifetime.fatigue.basis import listed_cases
 from fowtio.lifetime.fatigue.results import LifetimeLoads
-from fowtio.lifetime.load_cases import load_case_label, within_turbine_data
+from fowtio.lifetime.load_cases import load_case_label
+
+_FACTORS = (
+    *("design_factor", "mooring_factor", "rope_factor", "concentration"),
+    *("uls_factors", "als_factors"),
+)
 
 
 def governing_cases(study: LifetimeLoads) -> dict[str, LoadCase]:
@@ -47,15 +51,8 @@ def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
         for alert in (study.moorings.broken_alerts if study.moorings else ())
         if (alert.code, without_values(alert.message.partition(": ")[2])) not in known
     ]
-    merged = merged_alerts(found, governing_cases(study))
-    return tuple(by_severity([*study.site_alerts, *merged, *_first_of_similar(broken)]))
-
-
-def _first_of_similar(alerts: Iterable[Alert]) -> Iterator[Alert]:
-    """Yield one of the alerts that differ in names and numbers only, with their count."""
-    for first, *more in similar(alerts):
-        text = f" ({len(more)} more like this one)" if more else ""
-        yield replace(first, message=first.message + text)
+    merged = merged_alerts([*found, *broken], governing_cases(study))
+    return tuple(by_severity([*study.site_alerts, *merged]))
 
 
 def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
@@ -71,41 +68,25 @@ def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
 
 def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:
     """Yield warnings about settings that make a design load too small or a life too long."""
-    if reduced := [s for s in study.loads.cases if 0 < s.safety < 1]:
-        text = f"Safety is below 1 in {listed_cases(reduced)}, which reduces the design loads."
-        remedy = "Give the whole factor, such as 1.35, or 0 for fatigue only."
+    cases, settings = study.loads.cases, study.settings
+    small = [name for name in _FACTORS if np.min(getattr(settings, name) or 1) < 1]
+    if settings.capacity_factor > 1:
+        small.append("capacity_factor")
+    causes = [f"--{name.replace('_', '-')} is {getattr(settings, name)}" for name in small]
+    if reduced := [case for case in cases if 0 < case.safety < 1]:
+        causes.append(f"Safety is below 1 in {listed_cases(reduced)}")
+    for cause in causes:
+        text = f"{cause}, which reduces design loads or utilisations."
+        remedy = "Give whole factors of 1 or more, and a capacity factor of 1 or less."
         yield Alert(severity=WARNING, code="safety_factor", message=text, remedy=remedy)
-    for name in ("uls_factors", "als_factors", "capacity_factor") if study.moorings else ():
-        value = np.array(getattr(study.settings, name))
-        if value > 1 if name == "capacity_factor" else value.min() < 1:
-            text = f"--{name.replace('_', '-')} is {value}, which reduces the utilisation."
-            remedy = "Give load factors of 1 or more, and a capacity factor of 1 or less."
-            yield Alert(severity=WARNING, code="safety_factor", message=text, remedy=remedy)
-    for message, remedy in _unconservative(study) if study.has_verdict else ():
-        yield Alert(severity=WARNING, code="fatigue_assumption", message=message, remedy=remedy)
-
-
-def _unconservative(study: LifetimeLoads) -> Iterator[tuple[str, str]]:
-    settings = study.loads.settings
-    first = within_turbine_data(study.loads.model, study.loads.cases[:1])[0]
-    modes = operating_points(study.loads.model, first, settings)[0].modes
-    tower = dict(zip(modes.names, modes.frequency / (2 * np.pi), strict=True)).get("tower_fa1", 0.0)
-    if "tower_fa1" not in study.loads.model.tower_modes:
-        yield "The tower is rigid, so its resonance does no damage.", "Set DOFs to 7 or more."
-    elif tower > max(settings.frequencies, default=settings.frequency_high or np.inf):
-        text = f"The tower mode at {tower:.2f} Hz lies above the frequency grid"
-        yield f"{text}, so its resonance does no damage.", "Raise FreqMax."
-    for name in ("design_factor", "mooring_factor", "rope_factor", "concentration"):
-        if (value := getattr(study.settings, name)) is not None and value < 1:
-            text = f"--{name.replace('_', '-')} is {value:g}, which lengthens the fatigue life."
-            yield text, "Give a factor of 1 or more."
-    if unknown := [line for line in study.strengths if line.curve is None]:
-        names = ", ".join(line.name for line in unknown)
-        text = f"Line {names} has no fatigue verdict: no curve is known for {unknown[0].label}."
-        yield text, "Give Slope and K of its T-N curve in a table (--strength)."
-    if unused := [s for s in study.loads.cases if not s.hours and not s.safety]:
+    if study.has_verdict and (cause := study.missing_resonance):
+        text = f"{cause}, so its resonance does no damage and its fatigue life is too long."
+        remedy = "Set DOFs to 7 or more, and FreqMax above the tower mode."
+        yield Alert(severity=WARNING, code="fatigue_assumption", message=text, remedy=remedy)
+    if study.has_verdict and (unused := [c for c in cases if not c.hours and not c.safety]):
         text = f"Neither fatigue nor extremes include {listed_cases(unused)}."
-        yield text, "Give Hours or Safety, or remove the rows."
+        remedy = "Give Hours or Safety, or remove the rows."
+        yield Alert(severity=WARNING, code="fatigue_assumption", message=text, remedy=remedy)
 
 
 def merged_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> Iterator[Alert]:

@@ -13,12 +13,15 @@ from functools import cached_property
 import numpy as np
 
 from fowtio.alerts import ERROR, Alert, has_errors
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.operating_point import OperatingPoint, operating_points
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import basis_alerts, listed_cases, no_verdict, total_hours
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.hindcast.results import HindcastLoads
 from fowtio.lifetime.interpolation.results import Interpolation
+from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import MooringChecks
 from fowtio.lifetime.moorings.settings import MooringSettings
@@ -35,10 +38,12 @@ MAX_TOWER_DIAMETER, MAX_WALL = 50.0, 1.0  # m
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class FatigueSettings(MooringSettings):
-    """Settings of the fatigue analysis and of the mooring checks.
+    """Settings of the fatigue analysis, the mooring checks and the design verdict.
 
     Attributes
     ----------
+    offset_limit, heel_limit, acceleration_limit, air_gap_limit, broken_offset_limit : float or None
+        Limits of the design verdict [m, rad, m/s², m, m]; None: that of the study, if it has one.
     detail, environment : str
         S-N curve of DNV-RP-C203.
     years : float
@@ -55,6 +60,9 @@ class FatigueSettings(MooringSettings):
         "rainflow" scales Dirlik's ranges to the counted DEL of each load case; with the
         `Settings.del_method` "dirlik" it is Dirlik's method. The methods of
         `model.loads.fatigue.range_distribution` take harmonics as Gaussian.
+    tolerance : float
+        Bound of the relative error of the lifetime DELs of a hindcast or a long table, whose rows
+        are interpolated; 0 solves every row.
     mooring, mooring_diameter : str, float or None
         Component and nominal diameter [m] of all lines; None: assumed from the mooring file.
     line_strength : tuple of LineSpecification
@@ -81,9 +89,12 @@ class FatigueSettings(MooringSettings):
     concentration: float | None = None
     points: int = 36
     method: str = RAINFLOW
+    tolerance: float = 0.01
 
     def __post_init__(self) -> None:
         super().__post_init__()
+        if not 0 <= self.tolerance < 1:
+            raise ModelError(f"the tolerance is {100 * self.tolerance:g} %, expected 0 to 100 %")
         positive = "years", "design_factor", "concentration"
         for name in positive:
             value = getattr(self, name)
@@ -187,7 +198,7 @@ class LifetimeLoads:
         cases, found = self.loads.cases, basis_alerts(self.loads.all_cases)
         errors = [alert for alert in self.loads.alerts if alert.severity == ERROR]
         if invalid := [s for s in cases if s.hours and has_errors(errors, s.name)]:
-            reason = f"the results of {listed_cases(invalid)} have errors"
+            reason = f"The results of {listed_cases(invalid)} have errors"
             return (*found, no_verdict("fatigue_errors", reason, "Correct them first.", invalid))
         return found
 
@@ -197,26 +208,34 @@ class LifetimeLoads:
         return bool(self.tower.total.any()) and not self.objections
 
     @property
-    def has_all_rows(self) -> bool:
-        """Whether the load cases are all rows of a table or site, each with its own hours."""
-        return self.hindcast is None and self.interpolation is None
-
-    @property
     def coverage(self) -> float:
         """Fraction of a year of 365 days that the load cases cover, at most 1."""
         return min(total_hours(self.loads.all_cases) / (365 * 24), 1.0)
 
     @cached_property
-    def doubt(self) -> str:
-        """Why no part can pass: load cases with hours have failed. Empty if none has."""
-        return self.loads.doubt(lambda case: case.hours)
+    def operating_point(self) -> OperatingPoint:
+        """That of the natural modes: parked in calm air, or else in the first load case."""
+        model, settings = self.loads.model, self.loads.settings
+        (first,), _ = within_turbine_data(model, self.loads.cases[:1])
+        calm = LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=first.sea)
+        try:
+            return operating_points(model, [calm], settings)[0]
+        except ModelError:  # the turbine may be known in operation only
+            return operating_points(model, [first], settings)[0]
+
+    @property
+    def missing_resonance(self) -> str:
+        """Why the resonance of the tower does no damage in this model; empty if it does."""
+        modes, settings = self.operating_point.modes, self.loads.settings
+        if "tower_fa1" not in self.loads.model.tower_modes:
+            return "The tower is rigid"
+        hertz = dict(zip(modes.names, modes.frequency / (2 * np.pi), strict=True))
+        tower = hertz.get("tower_fa1", 0.0)
+        if tower > max(settings.frequencies, default=settings.frequency_high or np.inf):
+            return f"The tower mode at {tower:.2f} Hz lies above the frequency grid"
+        return ""
 
     @property
     def damage_error(self) -> float:
         """Bound of the relative error of a damage that is due to interpolated rows."""
         return self.interpolation.damage_error if self.interpolation else 0.0
-
-    @property
-    def pass_limit(self) -> float:
-        """Largest damage times design fatigue factor that passes."""
-        return -np.inf if self.doubt else self.coverage / (1 + self.damage_error)

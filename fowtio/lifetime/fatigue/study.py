@@ -9,24 +9,29 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import Alert, by_severity
+from fowtio.alerts import Alert, Verdict, by_severity
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError, require_type
-from fowtio.lifetime.fatigue.basis import basis_alerts, extremes_doubt
+from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
 from fowtio.lifetime.fatigue.results import FatigueSettings, LifetimeLoads, LineFatigue
-from fowtio.lifetime.fatigue.tables import design_table, verdict_table
 from fowtio.lifetime.fatigue.ultimate import ultimate_loads
-from fowtio.lifetime.fatigue.verdicts import LifeCheck, life_checks
+from fowtio.lifetime.fatigue.verdicts import (
+    Criterion,
+    design_criteria,
+    design_verdict,
+    verdict_table,
+)
 from fowtio.lifetime.hindcast.record import Hindcast
-from fowtio.lifetime.hindcast.results import HindcastSettings, hindcast_loads
+from fowtio.lifetime.hindcast.results import hindcast_loads
 from fowtio.lifetime.interpolation.results import Interpolation, Sampler, is_long, table_loads
 from fowtio.lifetime.load_cases import (
     FATIGUE,
     FATIGUE_PARKED,
+    load_case_label,
     site_load_cases,
     site_settings,
     within_turbine_data,
@@ -55,7 +60,7 @@ TOWER_DENSITY = 8500.0  # kg/m³, with paint and bolts, as in the towers of NREL
 
 
 class FatigueStudy(LifetimeLoads):
-    """Loads of a lifetime with their alerts and fatigue verdicts."""
+    """Loads of a lifetime with their alerts and the design verdict."""
 
     @property
     def source(self) -> Study:
@@ -70,16 +75,19 @@ class FatigueStudy(LifetimeLoads):
         found = [*self.objections, *assumption_alerts(self), *lifetime_alerts(self)]
         return tuple(by_severity([*self.loads.failure_alerts, *found]))
 
+    @cached_property
+    def criteria(self) -> dict[str, Criterion]:
+        """The rows of the design verdict by name, such as "Tower fatigue life"."""
+        return {row.name: row for row in design_criteria(self)}
+
     @property
-    def checks(self) -> tuple[LifeCheck, ...]:
-        """Whether tower base and mooring lines reach the design life; empty without a verdict."""
-        return tuple(life_checks(self)) if self.has_verdict else ()
+    def verdict(self) -> Verdict:
+        """Whether the design passes all criteria, and why."""
+        return design_verdict(self.criteria.values())
 
     def _repr_html_(self) -> str:
-        tables = [design_table(self.design)]
-        if self.has_verdict:
-            tables.append(verdict_table(self.checks))
-        return alerts_html(self.alerts) + "".join(table._repr_html_() for table in tables)
+        table = verdict_table(self.criteria.values(), load_case_label)
+        return alerts_html(self.alerts) + self.verdict._repr_html_() + table._repr_html_()
 
 
 @entry_point
@@ -90,7 +98,6 @@ def fatigue_study(
     settings: FatigueSettings | None = None,
     states: Sequence[LoadCase] | Hindcast | None = None,
     return_period: float = 50.0,
-    hindcast: HindcastSettings | None = None,
     work: Work | None = None,
 ) -> FatigueStudy:
     """Fatigue and design loads of a turbine over a lifetime.
@@ -104,15 +111,12 @@ def fatigue_study(
         Its design load cases are evaluated, unless others are given. Its wind is taken at the hub
         of the deck.
     settings : FatigueSettings, optional
-        S-N curves, sections, design life, and the strength and safety factors of the moorings.
+        S-N curves, sections, design life, limits, and the strength and factors of the moorings.
     states : sequence of LoadCase or Hindcast, optional
         Load cases; without them and without a site those of the study. One that fails is listed in
         `loads.failed` and gives an error alert, and no verdict is then a pass.
     return_period : float
         Of extremes [years].
-    hindcast : HindcastSettings, optional
-        The tolerance of the interpolation of a record or a long table, and the limits of motions
-        in a record.
     work : Work, optional
         Parallel workers, and a folder from which an interrupted run continues.
 
@@ -136,6 +140,11 @@ def fatigue_study(
     settings = settings or FatigueSettings()
     model, own_cases, numerical = _inputs(build(case) if isinstance(case, Study) else case)
     settings = _with_section(settings, model)
+    if model.source:
+        limits = model.source.study.limits.given_limits | settings.given_limits
+        settings = replace(settings, **limits)
+    if settings.air_gap_limit and not model.options.extras.air_gap_points:
+        model = _with_air_gap_at_tower(model)
     if states is None and site is None:
         states = own_cases
     on_site = site_alerts(model, site) if site else ()
@@ -146,20 +155,18 @@ def fatigue_study(
         settings = replace(settings, method=numerical.del_method)
     if isinstance(states, Hindcast):  # its rows have no safety factor, but give extremes
         numerical = replace(numerical, all_locked_rotors=True)
-    hindcast, over_record = hindcast or HindcastSettings(), None
+    over_record = None
     sampler = Sampler(
         model=model,
         settings=numerical,
-        tolerance=hindcast.tolerance,
+        tolerance=settings.tolerance,
         damage=partial(part_damage, strengths=strengths, settings=settings),
         ropes=ropes,
         work=work,
     )
     if isinstance(states, Hindcast):
-        loads, interpolation, over_record = hindcast_loads(sampler, states, hindcast, return_period)
+        loads, interpolation, over_record = hindcast_loads(sampler, states, settings, return_period)
         found = (*states.alerts, *over_record.alerts)
-    elif hindcast.limits:
-        raise ModelError("the limits of heel and acceleration apply only to a hindcast record")
     else:
         loads, interpolation, found = _analyse(sampler, site, states, return_period)
     found += interpolation.alerts if interpolation else ()
@@ -208,6 +215,13 @@ def _with_section(settings: FatigueSettings, model: Model) -> FatigueSettings:
             " files do not contain; give --diameter and --wall, or TowerBsTube in the study"
         )
     return settings
+
+
+def _with_air_gap_at_tower(model: Model) -> Model:
+    """Return the model with the relative wave elevation below its tower base as a channel."""
+    x, y, _ = model.reference_point.tolist()
+    extras = replace(model.options.extras, air_gap_points=((x, y, model.tower.base_height),))
+    return replace(model, options=replace(model.options, extras=extras))
 
 
 def _inputs(given: Model | OperatingPoints) -> tuple[Model, Sequence[LoadCase], Settings]:
@@ -384,11 +398,7 @@ def _mooring_checks(
             raise ModelError("--broken-lines needs moorings, and a load case with Safety above 0")
         return None
     checks = MooringChecks(
-        system=loads.model.mooring,
-        settings=settings,
-        strengths=strengths,
-        extremes=extremes,
-        doubt=loads.doubt(lambda case: case.safety) or extremes_doubt(list(extremes), loads.alerts),
+        system=loads.model.mooring, settings=settings, strengths=strengths, extremes=extremes
     )
     if settings.broken_lines == "none":
         return checks

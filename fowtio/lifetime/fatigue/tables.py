@@ -6,15 +6,19 @@ from collections.abc import Callable, Sequence
 
 import numpy as np
 
-from fowtio.alerts import VERDICTS, Alert
+from fowtio.alerts import Alert
+from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
+from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
-from fowtio.lifetime.fatigue.verdicts import LifeCheck, fatigue_result
+from fowtio.lifetime.fatigue.verdicts import fatigue_life
 from fowtio.lifetime.load_cases import conditions_label, dominant_sea, operation_label, total_height
 from fowtio.lifetime.load_table import LoadTable
+from fowtio.lifetime.moorings.checks import worst_by_line
+from fowtio.lifetime.moorings.report import factor_rows
+from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.report.quantities import (
     DEL_NOTE,
     LOAD_UNITS,
@@ -22,13 +26,13 @@ from fowtio.report.quantities import (
     channel_label,
     del_note,
     display_unit,
+    dof_label,
 )
 from fowtio.report.table import ROW, Table, columns, table_of
-from model.conventions import HOURS_PER_YEAR
+from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.loads.resultants import BASE_MOMENT
 
 MEGA = 1e-6
-MAX_SPEEDS = 30  # more wind speeds are listed in classes of 2 m/s
 
 
 def basis_table(study: LifetimeLoads) -> Table:
@@ -46,6 +50,7 @@ def basis_table(study: LifetimeLoads) -> Table:
             f"{section.modulus:.3f} m³",
         ),
         ("Stress factor", f"{study.factor:.3f}, for stress concentration and thickness"),
+        ("Design fatigue factor of the tower", f"{study.settings.design_factor:g}"),
         ("Cycle distribution", study.settings.method.replace("_", " ")),
         ("Load cases", str(len(cases))),
     )
@@ -58,7 +63,29 @@ def basis_table(study: LifetimeLoads) -> Table:
         dynamic = study.loads.model.mooring.dynamics is not None
         static = "quasi-static, which can underestimate tension ranges (option LineDynamics)"
         rows += (("Mooring lines", "dynamic" if dynamic else static),)
+        rows += (("Fatigue curves of the lines", line_curves(study)), *factor_rows(study.settings))
     return Table(name="basis", title="Basis", columns=columns("Quantity | Value"), rows=rows)
+
+
+def line_curves(study: LifetimeLoads) -> str:
+    """Return the names of the fatigue curves of the mooring lines."""
+    return ", ".join(dict.fromkeys(line.curve.name for line in study.strengths if line.curve))
+
+
+def period_table(point: OperatingPoint) -> Table:
+    """Return the natural periods of the platform and of the tower in one row."""
+    omega = dict(zip(point.modes.names, point.modes.frequency.tolist(), strict=True))
+    periods = {
+        f"{dof_label(name)} [s]": 2 * np.pi / omega[name] if omega[name] > 1e-6 else None
+        for name in (*PLATFORM_DOFS, "tower_fa1", "tower_ss1")
+        if name in omega
+    }
+    return Table(
+        name="periods",
+        title=f"Natural periods ({point.label})",
+        columns=columns(*periods),
+        rows=(tuple(periods.values()),),
+    )
 
 
 def notes_table(alerts: Sequence[Alert], notes: Sequence[str]) -> Table:
@@ -68,79 +95,33 @@ def notes_table(alerts: Sequence[Alert], notes: Sequence[str]) -> Table:
     return Table(name="notes", title="Notes", columns=columns("Kind | Text"), rows=tuple(rows))
 
 
-def line_table(lines: Sequence[LineFatigue], coverage: float) -> Table:
-    """Return the damage of every mooring line at its worst point."""
-    cells: dict[str, Callable[[LineFatigue], object]] = {
-        "Line": lambda f: f.line.name,
-        "Component": lambda f: f.line.label + (", assumed" if f.line.fatigue_assumed else ""),
-        "From end A [m:.0f]": lambda f: float(f.distance[f.worst]),
-        "Damage [:.3e]": lambda f: float(f.damage.total[f.worst]),
-        "Life [years:.1f]": lambda f: min(float(f.damage.life[f.worst]), 1e6),
-        "Design fatigue factor [:.1f]": lambda f: f.line.fatigue_factor,
-        "Verdict": lambda f: VERDICTS[
-            fatigue_result(f.damage.total[f.worst] * f.line.fatigue_factor, coverage)
-        ],
+def line_table(study: LifetimeLoads) -> Table:
+    """Return the strength, the design tension and the fatigue life of every intact line."""
+    cells: dict[str, Callable[[LineStrength], object]] = {
+        "Line": lambda line: line.name,
+        "Component": lambda line: line.label + (", assumed" if line.fatigue_assumed else ""),
+        "MBL [kN:.0f]": lambda line: line.breaking_load / 1e3,
+        "Source of the MBL": lambda line: line.source,
     }
+    if study.moorings is not None:
+        worst = {load.line: load for load in worst_by_line(study.moorings.intact)}
+        lifted = {load.line for load in study.moorings.anchors if load.intact and load.uplift}
+        cells |= {
+            "Design tension [kN:.0f]": lambda line: worst[line].design.max() / 1e3,
+            "Utilisation [:.2f]": lambda line: worst[line].utilisation,
+            "Governing load case": lambda line: worst[line].case.name,
+            "Anchor uplift": lambda line: "yes" if line.name in lifted else "no",
+        }
+    if study.has_verdict:
+        lives = {x.line: fatigue_life(x.damage, x.line.fatigue_factor) for x in study.lines}
+        cells["Design fatigue factor"] = lambda line: line.fatigue_factor
+        cells["Fatigue life [years]"] = lives.get
     note = (
-        "Tension-tension fatigue at the worst point of each line. Damage and life are without the "
-        "design fatigue factor; lives are shown up to a million years."
+        "MBL: minimum breaking load. Assumed values follow from mass, volume and stiffness in the "
+        "mooring file, for a new line without corrosion or wear. Power cables are not checked, nor "
+        "is the holding capacity of anchors; drag-embedment anchors do not resist uplift."
     )
-    return table_of("line_damage", "Damage of the mooring lines", lines, cells, note)
-
-
-def verdict_table(checks: Sequence[LifeCheck]) -> Table:
-    """Return whether each part reaches its design life, and why."""
-    cells: dict[str, Callable[[LifeCheck], object]] = {
-        "Part": lambda c: c.part,
-        "Verdict": lambda c: str(c.verdict),
-        "Fatigue life [years:.1f]": lambda c: min(c.life, 1e6),
-        "Design fatigue factor [:.1f]": lambda c: c.factor,
-        "Factored life [years:.1f]": lambda c: min(c.life, 1e6) / c.factor,
-        "Design life [years:.0f]": lambda c: c.years,
-    }
-    note = (
-        "A part passes when its fatigue life over the design fatigue factor reaches the design"
-        " life."
-    )
-    for text in dict.fromkeys(c.assumption for c in checks if c.assumption):
-        parts = ", ".join(c.part for c in checks if c.assumption == text)
-        note = f"{note} {parts}: {text[0].lower()}{text[1:]}"
-    return table_of("verdicts", "Verdicts", checks, cells, note)
-
-
-def speed_table(study: LifetimeLoads) -> Table:
-    """Return the fraction of every operating point in time and damage."""
-    k = study.loads.statistics.index(BASE_MOMENT)
-    loads = study.loads
-    damage, probability = study.tower.by_case[:, study.worst], loads.probability
-    speeds = np.array([0.0 if s.parked else s.wind_speed for s in loads.cases])
-    if len(np.unique(speeds[probability > 0])) > MAX_SPEEDS:
-        speeds = np.where(speeds > 0, 2 * (speeds // 2) + 1, 0.0)
-    rows = []
-    for speed in np.unique(speeds[probability > 0]):
-        cases = (speeds == speed) & (probability > 0)
-        variance = np.average(
-            loads.statistics.std[cases, k] ** 2, weights=probability[cases] + 1e-300
-        )
-        fraction = damage[cases].sum() / max(damage.sum(), 1e-300)
-        rows.append(
-            (
-                "parked" if speed == 0 else f"{speed:.3g} m/s",
-                float(probability[cases].sum() * HOURS_PER_YEAR),
-                float(damage[cases].sum()),
-                float(100 * fraction),
-                float(np.sqrt(variance) * MEGA),
-            )
-        )
-    return Table(
-        name="damage_by_speed",
-        title="Damage by operating point",
-        columns=columns(
-            "Operating point | Hours per year [:.1f] | Damage [:.3e] | Fraction of damage [%:.1f]",
-            "σ of tower-base moment [MN m:.2f]",
-        ),
-        rows=tuple(rows),
-    )
+    return table_of("lines", "Mooring lines", study.strengths, cells, note)
 
 
 def case_table(study: LifetimeLoads) -> Table:
@@ -175,9 +156,9 @@ def case_table(study: LifetimeLoads) -> Table:
     return table_of("states", "Load cases", range(len(cases)), cells, note)
 
 
-def failure_table(loads: LoadTable, count: int | None = None) -> Table:
-    """Return the load cases without a result, or some of them, the most probable first."""
-    failed = sorted(loads.failed, key=lambda failure: -failure.case.hours)[:count]
+def failure_table(loads: LoadTable) -> Table:
+    """Return the load cases without a result, the most probable first."""
+    failed = sorted(loads.failed, key=lambda failure: -failure.case.hours)
     cells = {
         "Load case": lambda f: f.case.name,
         "Conditions": lambda f: conditions_label(f.case),
@@ -185,23 +166,6 @@ def failure_table(loads: LoadTable, count: int | None = None) -> Table:
         "Reason": lambda f: f.reason,
     }
     return table_of("failed", "Failed load cases", failed, cells, loads.doubt())
-
-
-def error_table(design: DesignLoads) -> Table:
-    """Return the standard errors of the design loads."""
-    rows = []
-    for k, name in enumerate(design.channels):
-        unit, factor = display_unit(design.units[k])
-        errors = factor * np.array([design.equivalent_error[k], design.extreme_error[k]])
-        rows.append((name, unit, *(float(e) if np.isfinite(e) else None for e in errors)))
-    return Table(
-        name="standard_errors",
-        title="Standard errors of the design loads",
-        columns=columns("Channel", "Unit", f"Lifetime DEL [{ROW}]", f"Design extreme [{ROW}]"),
-        rows=tuple(rows),
-        note="Sampling error of the closed-loop simulation. The errors of all load cases are taken "
-        "as fully correlated. An extrapolated extreme (DLC 1.1) has no estimate.",
-    )
 
 
 def design_table(design: DesignLoads) -> Table:
@@ -220,15 +184,13 @@ def design_table(design: DesignLoads) -> Table:
         "Unit": lambda k: display_unit(design.units[k])[0],
     }
     if np.any(design.equivalent):
-        cells[f"Lifetime DEL [{ROW}]"] = lambda k: (
+        cells["Lifetime DEL"] = lambda k: (
             shown(k, float(design.equivalent[k])) if design.units[k] in LOAD_UNITS else None
         )
     note = f"{WORST_DIRECTION} {DEL_NOTE}"
     if design.design_cases:
         cells |= {
-            f"Design extreme [{ROW}]": governing(
-                lambda row, k: shown(k, float(design.extreme[row, k]))
-            ),
+            "Design extreme": governing(lambda row, k: shown(k, float(design.extreme[row, k]))),
             "DLC": governing(lambda row, k: design.design_cases[row] or None),
             "Safety factor [:.2f]": governing(lambda row, k: float(design.safety[row, k])),
             "Governing load case": governing(lambda row, k: conditions_label(design.cases[row][k])),

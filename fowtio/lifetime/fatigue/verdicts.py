@@ -1,144 +1,300 @@
-"""Whether tower base and mooring lines reach their design life."""
+"""The design verdict: every criterion with its value, limit and governing load case."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
 
-from fowtio.alerts import ATTENTION, FAILED, PASSED, VERDICTS, Verdict
+import numpy as np
+
+from fowtio.alerts import ATTENTION, FAILED, PASSED, SIGNS, VERDICTS, Verdict, has_errors
+from fowtio.analysis.load_case import LoadCase
+from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
 from fowtio.lifetime.fatigue.results import LifetimeLoads
-from fowtio.lifetime.load_cases import load_case_label
-from fowtio.lifetime.moorings.strength import LineStrength
-from model.loads.resultants import BASE_MOMENT
+from fowtio.lifetime.load_table import LoadTable
+from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks
+from fowtio.report.quantities import display_unit
+from fowtio.report.table import Table, table_of
+from model.loads.lifetime import Damage
+from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET
 
-
-def fatigue_result(utilisation: float, coverage: float) -> str:
-    """Return PASSED, FAILED, or ATTENTION if the result depends on hours that are not listed.
-
-    The utilisation is the damage times the design fatigue factor, and the coverage is the listed
-    fraction of a year. A part must also pass if the other hours do damage at the mean rate.
-    """
-    if utilisation <= coverage:
-        return PASSED
-    return ATTENTION if utilisation <= 1 else FAILED
+MAX_SHOWN_LIFE = 1e6  # years
+NO_LIMIT = "no limit"
+ASSUMED = "strength assumed"
 
 
 @dataclass(frozen=True, kw_only=True)
-class LifeCheck:
-    """Fatigue life of a part against the design life.
+class Criterion:
+    """One row of the design verdict.
 
     Attributes
     ----------
-    channel : str
-        Load that causes the fatigue.
-    life : float
-        Until the damage is one, without design factor [years].
-    factor : float
-        Design fatigue factor.
-    years : float
-        Design life.
-    coverage : float
-        Fraction of a year that the load cases cover.
-    worst : str
-        Load case that does most damage, with its fraction; empty if hours are weights.
-    assumption : str
-        What the strength rests on where it is not given.
+    value, limit : float or None
+        In SI units, or years. None if the value is not known, or no limit is given.
+    utilisation : float or None
+        The criterion fails above 1.
+    case : LoadCase or None
+        The load case with the extreme value, or with most of the damage.
+    where : str
+        The line or point with this value.
     doubt : str
-        Which load cases have failed, so that the part cannot pass.
-    error : float
-        Bound of the relative error of the damage that is due to interpolated rows.
+        Why the criterion cannot pass, in a few words; empty if it can.
     """
 
-    part: str
-    channel: str
-    life: float
-    factor: float
-    years: float
-    coverage: float
-    worst: str
-    assumption: str = ""
+    name: str
+    unit: str = ""
+    value: float | None = None
+    limit: float | None = None
+    utilisation: float | None = None
+    case: LoadCase | None = None
+    where: str = ""
     doubt: str = ""
-    error: float = 0.0
-
-    @property
-    def utilisation(self) -> float:
-        """Damage in the design life times the design fatigue factor."""
-        return self.years * self.factor / self.life
 
     @property
     def result(self) -> str:
-        """See `fatigue_result`; a part must also pass with the largest error."""
-        result = fatigue_result(self.utilisation, self.coverage / (1 + self.error))
-        return ATTENTION if self.doubt and result == PASSED else result
+        """PASSED, FAILED or ATTENTION. A doubt prevents a pass, but does not excuse a failure."""
+        if self.utilisation is not None and self.utilisation > 1:
+            return FAILED
+        return ATTENTION if self.doubt else PASSED
 
     @property
-    def passed(self) -> bool:
-        """Whether the life with the design factor reaches the design life."""
-        return self.result == PASSED
-
-    @property
-    def reason(self) -> str:
-        """Both lives in words, and what they rest on."""
-        relation = "is below" if self.result == FAILED else "reaches"
-        condition = ""
-        if self.result == ATTENTION and not self.doubt:
-            condition = (
-                f", but not if the {100 * (1 - self.coverage):.2g} % of the year without load "
-                "cases does damage at the same rate. Add these hours"
-                if self.utilisation > self.coverage
-                else f", but the damage has an error of up to {100 * self.error:.2g} % from "
-                "interpolated rows. Reduce --tolerance"
-            )
-        text = (
-            f"The fatigue life of {self.life / self.factor:.3g} years, with the design factor of "
-            f"{self.factor:g}, {relation} the design life of {self.years:g} years{condition}. "
-            f"{self.doubt} {self.worst} {self.assumption}"
-        )
-        return " ".join(text.split())
-
-    @property
-    def verdict(self) -> Verdict:
-        """The verdict for a report."""
-        assumed = ", strength assumed" if self.assumption else ""
-        title = f"{self.part}: {VERDICTS[self.result]}{assumed}"
-        return Verdict(result=self.result, title=title, reason=self.reason)
+    def remark(self) -> str:
+        """The result with its sign, and the doubt."""
+        words = [self.doubt] if self.result == ATTENTION else [VERDICTS[self.result], self.doubt]
+        return f"{SIGNS[self.result]} {', '.join(filter(None, words))}"
 
 
-def life_checks(study: LifetimeLoads) -> Iterator[LifeCheck]:
-    """Yield the checks of the tower base, and of every mooring line that has fatigue."""
-    settings = study.settings
-    parts = [("Tower base", BASE_MOMENT, study.tower, study.worst, settings.design_factor, "")]
-    for each in study.lines:
-        line = each.line
-        name = f"Mooring line {line.channel}"
-        parts.append(
-            (name, line.channel, each.damage, each.worst, line.fatigue_factor, _assumed(line))
-        )
-    for part, channel, damage, k, factor, assumption in parts:
-        fraction = damage.by_case[:, k] / max(damage.total[k], 1e-300)
-        case = study.loads.cases[int(fraction.argmax())]
-        worst = (
-            f"Load case {load_case_label(case)} causes {100 * fraction.max():.0f} % of the damage."
-        )
-        yield LifeCheck(
-            part=part,
-            channel=channel,
-            life=float(damage.life[k]),
-            factor=factor,
-            years=settings.years,
-            coverage=study.coverage,
-            worst="" if study.interpolation else worst,
-            assumption=assumption,
-            doubt=study.doubt,
-            error=study.damage_error,
-        )
+def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
+    """Yield the criteria of fatigue, mooring strength and motions."""
+    limits = study.settings
+    yield _tower_fatigue(study)
+    if study.strengths:
+        yield _line_fatigue(study)
+    # Extremes are those of the load cases with a safety factor, or else of all that were solved.
+    severe = study.loads.take(lambda case: case.safety > 0)
+    if not severe.cases:
+        severe = study.loads
+    doubt = extremes_doubt(severe)
+    if study.moorings is not None:
+        yield from _moorings(study.moorings, study.loads, doubt)
+    elif study.strengths:
+        yield Criterion(name="Line tension", doubt=doubt)
+    valid = severe.take(lambda case: not has_errors(severe.alerts, case.name))
+    yield _motion("Offset", OFFSET, limits.offset_limit, valid, doubt)
+    yield _motion("Heel", HEEL, limits.heel_limit, valid, doubt)
+    acceleration = limits.acceleration_limit
+    yield _motion("Nacelle acceleration", NACELLE_ACCELERATION, acceleration, valid, doubt)
+    yield _air_gap(limits.air_gap_limit, valid, doubt)
 
 
-def _assumed(line: LineStrength) -> str:
-    """Return what the fatigue strength of a mooring line rests on; nothing if it is given."""
-    if not line.fatigue_assumed:
-        return ""
-    return (
-        f"A new {line.label} is assumed; specify the actual line with --strength, or with "
-        "--mooring and --mooring-diameter."
+def design_verdict(criteria: Collection[Criterion]) -> Verdict:
+    """Return in one sentence whether the design passes, and why."""
+    failed = [row for row in criteria if row.result == FAILED]
+    if failed:
+        reasons = "; ".join(map(_failure, failed))
+        return Verdict(result=FAILED, title="The design fails:", reason=f"{reasons}.")
+    doubts: dict[str, list[str]] = {}
+    for row in criteria:
+        if row.doubt:
+            doubts.setdefault(row.doubt, []).append(row.name.lower())
+    if doubts:
+        listed = "; ".join(f"{', '.join(names)} ({doubt})" for doubt, names in doubts.items())
+        reason = f"no criterion fails, but these cannot be judged: {listed}."
+        return Verdict(result=ATTENTION, title="The verdict is inconclusive:", reason=reason)
+    worst = max(criteria, key=lambda row: row.utilisation or 0.0)
+    reason = (
+        f"it meets all {len(criteria)} criteria, and the largest utilisation is "
+        f"{worst.utilisation:.2f} ({worst.name.lower()})."
     )
+    return Verdict(result=PASSED, title="The design passes:", reason=reason)
+
+
+def verdict_table(criteria: Collection[Criterion], label: Callable[[LoadCase], str]) -> Table:
+    """Return the criteria as a table; `label` describes a governing load case."""
+    cells: dict[str, Callable[[Criterion], object]] = {
+        "Criterion": lambda row: f"{row.name} ({row.where})" if row.where else row.name,
+        "Value": lambda row: _shown(row.value, row.unit),
+        "Limit": lambda row: _shown(row.limit, row.unit),
+        "Unit": lambda row: display_unit(row.unit)[0],
+        "Utilisation [:.2f]": lambda row: row.utilisation,
+        "Governing load case": lambda row: label(row.case) if row.case else "",
+        "Verdict": lambda row: row.remark,
+    }
+    note = "Lives and tensions include their safety factors. ▲: the criterion cannot be judged."
+    return table_of("criteria", "Design verdict", criteria, cells, note)
+
+
+def fatigue_life(damage: Damage, factor: float) -> float:
+    """Return the life [years] of the worst point, divided by the design fatigue factor."""
+    return min(float(damage.life.min()) / factor, MAX_SHOWN_LIFE)
+
+
+def _shown(value: float | None, unit: str) -> float | None:
+    return None if value is None else value * display_unit(unit)[1]
+
+
+def _failure(row: Criterion) -> str:
+    """Return why a criterion fails; only a floater that drifts free fails without a value."""
+    if row.value is None or row.limit is None:
+        return f"with a broken line, {row.doubt}"
+    unit, factor = display_unit(row.unit)
+    side = "below" if row.value < row.limit else "above"
+    text = (
+        f"the {row.name.lower()} is {factor * row.value:.4g} {unit}, {side} the limit of "
+        f"{factor * row.limit:.4g} {unit}"
+    )
+    return f"{text} ({row.doubt})" if row.doubt else text
+
+
+def _life(name: str, study: LifetimeLoads, damage: Damage, factor: float) -> Criterion:
+    """Compare the life of a part with the design life."""
+    years = study.settings.years
+    if not study.has_verdict:
+        doubt = "no valid lifetime" if study.objections else "no load case has hours"
+        return Criterion(name=name, unit="years", limit=years, doubt=doubt)
+    life = fatigue_life(damage, factor)
+    utilisation = years / life
+    doubt = ""
+    if any(failure.case.hours for failure in study.loads.failed):
+        doubt = FAILED_CASES
+    elif study.coverage < utilisation <= 1:
+        # A part must also pass if the hours that are not listed do damage at the mean rate.
+        doubt = "hours are missing"
+    elif study.coverage / (1 + study.damage_error) < utilisation <= 1:
+        doubt = "within the interpolation error"
+    worst = study.loads.cases[int(damage.by_case[:, damage.total.argmax()].argmax())]
+    return Criterion(
+        name=name,
+        unit="years",
+        value=life,
+        limit=years,
+        utilisation=utilisation,
+        case=None if study.interpolation else worst,  # the hours of a sample are only weights
+        doubt=doubt,
+    )
+
+
+def _tower_fatigue(study: LifetimeLoads) -> Criterion:
+    row = _life("Tower fatigue life", study, study.tower, study.settings.design_factor)
+    if not row.doubt and study.missing_resonance:
+        return replace(row, doubt="no tower resonance")
+    return row
+
+
+def _line_fatigue(study: LifetimeLoads) -> Criterion:
+    """Return the line with the shortest life. It cannot pass unless all lines can be judged."""
+    name = "Line fatigue life"
+    if not study.has_verdict:
+        return replace(_tower_fatigue(study), name=name)
+    if not study.lines:
+        return Criterion(name=name, doubt="no fatigue curve")
+    worst = min(study.lines, key=lambda x: fatigue_life(x.damage, x.line.fatigue_factor))
+    row = _life(name, study, worst.damage, worst.line.fatigue_factor)
+    doubt = row.doubt
+    if any(line.curve is None for line in study.strengths):
+        doubt = "no fatigue curve"
+    elif any(line.fatigue_assumed for line in study.strengths):
+        doubt = ASSUMED
+    return replace(row, where=f"line {worst.line.name}", doubt=doubt)
+
+
+def _strength(name: str, loads: Sequence[LineLoad], doubt: str) -> Criterion:
+    """Compare the design tension of the most utilised line with its characteristic strength."""
+    if not loads:
+        return Criterion(name=name, doubt=doubt or FAILED_CASES)
+    worst = max(loads, key=lambda load: load.utilisation)
+    if not doubt and any(load.line.strength_assumed for load in loads):
+        doubt = ASSUMED
+    return Criterion(
+        name=name,
+        unit="N",
+        value=float(worst.design.max()),
+        limit=worst.capacity,
+        utilisation=worst.utilisation,
+        case=worst.case,
+        where=f"line {worst.line.name}",
+        doubt=doubt,
+    )
+
+
+def _moorings(checks: MooringChecks, loads: LoadTable, doubt: str) -> Iterator[Criterion]:
+    """Yield the strength of the lines, the contact of ropes, and both criteria after a failure."""
+    valid = [load for load in checks.intact if not has_errors(loads.alerts, load.case.name)]
+    yield _strength("Line tension", valid, doubt)
+    if ropes := [load for load in checks.ropes if load.condition == INTACT]:
+        worst = min(ropes, key=lambda load: (-load.grounded_length, load.clearance))
+        yield Criterion(
+            name="Rope length on the seabed",
+            unit="m",
+            value=worst.grounded_length,
+            limit=0.0,
+            utilisation=np.inf if worst.grounded_length > 0 else 0.0,
+            case=worst.case,
+            where=f"line {worst.line.name}",
+            doubt=doubt,
+        )
+    if not checks.broken:
+        return
+    name = "Tension with a broken line"
+    if has_errors(checks.broken_alerts):
+        yield Criterion(name=name, utilisation=np.inf, doubt="the floater drifts free")
+        return
+    if any(alert.code == "broken_line" for alert in checks.broken_alerts):
+        doubt = FAILED_CASES
+    limit = checks.settings.broken_offset_limit
+    row = Criterion(name="Offset with a broken line", unit="m", limit=limit, doubt=doubt)
+    offsets = [
+        _below(replace(row, where=f"without {broken.name}"), extremes.radius, case)
+        for broken in checks.broken
+        for case, extremes in broken.extremes.items()
+    ]
+    farthest = max(offsets, key=lambda offset: offset.value or 0.0, default=row)
+    # Slack lines hold a floater that has drifted far away, so a small tension alone is no pass.
+    if not doubt and farthest.result != PASSED:
+        doubt = f"drifts {farthest.value:.0f} m"
+    yield _strength(name, checks.damaged, doubt)
+    yield farthest
+
+
+def _below(row: Criterion, value: float, case: LoadCase) -> Criterion:
+    """Return a criterion with a value that must not exceed its limit."""
+    if row.limit is None:
+        return replace(row, value=value, case=case, doubt=NO_LIMIT)
+    return replace(row, value=value, case=case, utilisation=value / row.limit)
+
+
+def _motion(
+    name: str, channel: str, limit: float | None, loads: LoadTable, doubt: str
+) -> Criterion:
+    """Compare the largest expected maximum of a resultant with its limit."""
+    if not loads.cases or channel not in loads.statistics.names:
+        return Criterion(name=name, doubt=doubt or "not modelled")
+    k = loads.statistics.index(channel)
+    largest = np.abs(loads.statistics.largest[:, k])
+    row = Criterion(name=name, unit=loads.statistics.units[k], limit=limit, doubt=doubt)
+    return _below(row, float(largest.max()), loads.cases[largest.argmax()])
+
+
+def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
+    """Compare the smallest gap between a point and the expected highest crest with its limit.
+
+    The utilisation is the part of the point's height that the crest and the limit take.
+    """
+    row = Criterion(name="Air gap", unit="m", limit=limit, doubt=doubt)
+    if limit is None:
+        row = replace(row, doubt=NO_LIMIT)
+    gaps = []
+    for k, (x, y, height) in enumerate(loads.model.options.extras.air_gap_points, start=1):
+        if height > 0 and loads.cases:
+            crests = loads.statistics.maximum[:, loads.statistics.index(f"RelElev{k}")]
+            crest = float(crests.max())
+            gap = replace(
+                row,
+                value=height - crest,
+                utilisation=None if limit is None else (crest + limit) / height,
+                case=loads.cases[crests.argmax()],
+                where=f"at {x:.3g}, {y:.3g}, {height:.3g} m",
+            )
+            gaps.append(gap)
+    unknown = replace(row, doubt=row.doubt or "no point above water")
+    return min(gaps, key=lambda gap: gap.value or 0.0, default=unknown)

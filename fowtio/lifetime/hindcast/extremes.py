@@ -113,7 +113,6 @@ class LongTermExtreme:
     scatter: float
     contour: float = np.nan
     contour_fractile: float = np.nan
-    contour_case: LoadCase | None = None
 
 
 def contour_cases(hindcast: Hindcast, return_period: float, duration: float) -> list[LoadCase]:

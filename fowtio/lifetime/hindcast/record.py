@@ -218,13 +218,13 @@ def _columns(record: Metocean, conditions: Conditions) -> Iterator[Alert]:
     yield _alert(f"The columns are read as follows: {', '.join(read)}.")
     if unused := record.report.unused:
         text = f"These columns are not recognised and have no effect: {', '.join(unused)}."
-        yield _alert(text, "Rename those of wind, waves or current, and remove the rest.", WARNING)
+        yield _alert(text, "Rename those of wind, waves or current, and remove the rest.")
     for option, given, own in (
         ("--wind-speed", conditions.wind_speed, {"wind_speed"}),
         ("--turbulence", conditions.turbulence, {"turbulence_intensity", "wind_deviation"}),
     ):
         if given is not None and own & set(values):
-            yield _alert(f"{option} has no effect, because the record has its own.", "", WARNING)
+            yield _alert(f"{option} has no effect, because the record has its own.")
 
 
 def _seas(record: Metocean, alerts: list[Alert]) -> tuple[np.ndarray, np.ndarray, list]:
@@ -291,7 +291,10 @@ def _wind(
     if "wind_deviation" in values:  # the standard deviation does not change with height
         return speed, np.minimum(values["wind_deviation"] / np.maximum(speed, CALM), 1.0)
     if conditions.turbulence is None:
-        text = f"The record has no turbulence; IEC class {Site.turbulence} is assumed."
+        text = (
+            f"The record has no turbulence; IEC class {Site.turbulence} is assumed. The next class"
+            " changes the loads of the wind by 14 %, and their damage by more."
+        )
         alerts.append(_alert(text, "Give the site's with --turbulence.", WARNING))
     return speed, Site.turbulence if conditions.turbulence is None else conditions.turbulence
 

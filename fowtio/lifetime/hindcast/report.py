@@ -81,14 +81,14 @@ def _extreme_table(loads: HindcastLoads) -> Table:
         )
 
     years = f"{loads.return_period:g} years"
-    contours = {f"Contour [{ROW}]": "contour", f"Contour, 90 % [{ROW}]": "contour_fractile"}
     cells: dict[str, Callable[[LongTermExtreme], object]] = {
         "Channel": lambda e: e.channel,
         "Unit": lambda e: display_unit(e.unit)[0],
         f"Largest expected maximum [{ROW}]": load("largest"),
         f"Once in a year [{ROW}]": load("annual"),
         f"Once in {years} [{ROW}]": load("long_term"),
-        **{heading: load(name) for heading, name in contours.items() if _has_contour(loads)},
+        f"Contour [{ROW}]": load("contour"),
+        f"Contour, 90 % [{ROW}]": load("contour_fractile"),
         "From solved rows [%:.0f]": lambda e: 100 * e.solved_fraction,
         "Governing row": lambda e: load_case_label(e.case),
     }
@@ -99,10 +99,6 @@ def _extreme_table(loads: HindcastLoads) -> Table:
     if any(np.isfinite(e.contour) for e in loads.extremes):
         note += f" The contour of {years} has the directions of the row with the largest Hs."
     return table_of("long_term", "Long-term extremes", loads.extremes, cells, note)
-
-
-def _has_contour(loads: HindcastLoads) -> bool:
-    return any(np.isfinite(extreme.contour) for extreme in loads.extremes)
 
 
 def _limit_table(loads: HindcastLoads) -> Table:

@@ -24,46 +24,13 @@ from fowtio.lifetime.interpolation.sampling import Measure, Measures, SolvedRows
 from fowtio.lifetime.load_table import LoadTable, load_table
 from fowtio.progress import log, prefixed
 from fowtio.results.checks import table_alerts
+from fowtio.study.study_file import DesignLimits
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.loads.resultants import HEEL, NACELLE_ACCELERATION
 from model.loads.short_term import time_above, vector_parameters
 
 _GOVERNING, _PASSES = 3, 2  # rows that are solved for each long-term extreme, and how often
-
-
-@dataclass(frozen=True, kw_only=True)
-class HindcastSettings:
-    """How a hindcast is evaluated; the tolerance also applies to a long table.
-
-    Attributes
-    ----------
-    tolerance : float
-        Bound of the relative error of lifetime DELs due to interpolation; 0 solves every row.
-    heel_limit, acceleration_limit : float or None
-        Of the heel [rad] and of the horizontal nacelle acceleration [m/s²].
-
-    Raises
-    ------
-    ModelError
-        A value is out of range.
-    """
-
-    tolerance: float = 0.01
-    heel_limit: float | None = None
-    acceleration_limit: float | None = None
-
-    def __post_init__(self) -> None:
-        if not 0 <= self.tolerance < 1:
-            raise ModelError(f"the tolerance is {100 * self.tolerance:g} %, expected 0 to 100 %")
-        if not all(0 < limit < np.inf for limit in self.limits.values()):
-            raise ModelError("the limits of heel and acceleration must be above 0")
-
-    @property
-    def limits(self) -> dict[str, float]:
-        """The limits that are given, by channel."""
-        given = {HEEL: self.heel_limit, NACELLE_ACCELERATION: self.acceleration_limit}
-        return {name: limit for name, limit in given.items() if limit is not None}
 
 
 class TimeAbove(NamedTuple):
@@ -89,7 +56,6 @@ class HindcastLoads:
     """
 
     record: Hindcast
-    settings: HindcastSettings
     damage: Mapping[str, np.ndarray]
     return_period: float
     extremes: tuple[LongTermExtreme, ...]
@@ -100,7 +66,7 @@ class HindcastLoads:
 
 
 def hindcast_loads(
-    sampler: Sampler, record: Hindcast, settings: HindcastSettings, return_period: float
+    sampler: Sampler, record: Hindcast, limits: DesignLimits, return_period: float
 ) -> tuple[LoadTable, Interpolation | None, HindcastLoads]:
     """Return a table of solved rows whose hours stand for the whole record, and further results.
 
@@ -110,7 +76,9 @@ def hindcast_loads(
     require_plausible(table_alerts(model, []))
     if return_period * HOURS_PER_YEAR < 100 * numerical.duration / 3600:
         raise ModelError(f"the return period of {return_period:g} years is too short")
-    measures = partial(_distributions, limited=list(settings.limits))
+    by_channel = {HEEL: limits.heel_limit, NACELLE_ACCELERATION: limits.acceleration_limit}
+    limited = {name: limit for name, limit in by_channel.items() if limit is not None}
+    measures = partial(_distributions, limited=list(limited))
     sample = sampler.converged(record.population(), measures)
     with prefixed("extremes"):
         _solve_governing(sample, return_period, numerical.duration)
@@ -134,11 +102,10 @@ def hindcast_loads(
         interpolation,
         HindcastLoads(
             record=record,
-            settings=settings,
             damage={name: _fractions(sample, name) for name in parts},
             return_period=return_period,
             extremes=tuple(extremes),
-            limits=tuple(_time_above(sample, table, *item) for item in settings.limits.items()),
+            limits=tuple(_time_above(sample, table, *item) for item in limited.items()),
             alerts=tuple(alerts),
         ),
     )
@@ -195,7 +162,6 @@ def _with_contour(extreme: LongTermExtreme, contour: LoadTable) -> LongTermExtre
         extreme,
         contour=float(tails.expected.max()),
         contour_fractile=float(tails.fractile(0.9).max()),
-        contour_case=contour.cases[tails.expected.argmax()],
     )
 
 

@@ -18,7 +18,6 @@ from fowtio.lifetime.load_table import LoadTable, table_of_rows
 from fowtio.lifetime.streaming import Row, Work, solve_rows
 from fowtio.progress import prefixed
 from fowtio.report.quantities import LOAD_UNITS
-from fowtio.report.table import Table, table_of
 from fowtio.results.checks import table_alerts
 from model.dynamics.settings import Settings
 
@@ -35,7 +34,8 @@ class Interpolation:
     Attributes
     ----------
     errors : mapping of str to float
-        Bounds of the relative errors of the lifetime DELs of channels and parts.
+        Bounds of the relative errors of the lifetime DELs of channels and parts: three standard
+        errors.
     damage_error : float
         The largest bound of the relative error of the damage of a part.
     """
@@ -45,20 +45,6 @@ class Interpolation:
     errors: Mapping[str, float]
     damage_error: float
     alerts: tuple[Alert, ...]
-
-    @property
-    def table(self) -> Table:
-        """The error bounds."""
-        cells: dict[str, Callable[[str], object]] = {
-            "Channel or part": str,
-            "Error bound [%]": lambda name: 100 * float(self.errors[name]),
-        }
-        note = (
-            f"{self.solved} of {self.rows} rows are solved. The bound is three standard errors of "
-            "the lifetime DEL; that of the damage of a part is four times the value shown. The "
-            "tolerance applies to forces, moments and parts."
-        )
-        return table_of("interpolation", "Error of the interpolation", self.errors, cells, note)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -138,9 +124,9 @@ class Sampler:
         if worst:
             text += f" The lifetime DELs of loads are within {100 * errors[worst]:.2f} % ({worst})."
         if errors.get(worst, 0.0) > self.tolerance:
-            yield _alert(
-                text, WARNING, "This exceeds the tolerance; --tolerance 0 solves all rows."
-            )
+            damage_error = (1 + errors[worst]) ** _SLOPE - 1
+            remedy = "This exceeds the tolerance; --tolerance 0 solves all rows."
+            yield _alert(text, WARNING if damage_error > 0.1 else INFO, remedy)
         else:
             yield _alert(f"{text} Alerts concern the solved rows only.")
         if unsolvable:

@@ -8,9 +8,9 @@ from functools import cached_property
 
 import numpy as np
 
-from fowtio.alerts import ATTENTION, ERROR, FAILED, PASSED, VERDICTS, Alert, Verdict, counted
+from fowtio.alerts import Alert
 from fowtio.analysis.load_case import LoadCase
-from fowtio.lifetime.load_cases import NORMAL, load_case_label
+from fowtio.lifetime.load_cases import NORMAL
 from fowtio.lifetime.moorings.broken import BrokenLine
 from fowtio.lifetime.moorings.line_loads import MooringExtremes
 from fowtio.lifetime.moorings.settings import MooringSettings
@@ -18,13 +18,8 @@ from fowtio.lifetime.moorings.strength import LineStrength
 from model.describe import brief_repr
 from model.mooring.system import MooringSystem
 from model.sizing.anchors import UPLIFT_TOLERANCE
-from model.sizing.damage import power_cables
 
 INTACT = "intact"
-TRANSIENT = (
-    "The transient after the failure is left out: these are the loads about the new equilibrium, "
-    "and the transient overshoot can be larger."
-)
 
 
 def intact_factors(safety: float, uls_factors: tuple[float, float]) -> tuple[float, float]:
@@ -113,8 +108,6 @@ class MooringChecks:
         Of the intact moorings, by the load cases with a safety factor.
     broken : tuple of BrokenLine
         Empty unless the settings ask for them.
-    doubt : str
-        Why the load cases do not allow a pass; empty if they do.
     """
 
     system: MooringSystem
@@ -122,7 +115,6 @@ class MooringChecks:
     strengths: tuple[LineStrength, ...]
     extremes: Mapping[LoadCase, MooringExtremes]
     broken: tuple[BrokenLine, ...] = ()
-    doubt: str = ""
 
     __repr__ = brief_repr
 
@@ -172,34 +164,6 @@ class MooringChecks:
         ]
 
     @property
-    def verdicts(self) -> dict[str, Verdict]:
-        """Those of "intact", "broken_line" and "seabed_contact" that were checked."""
-        out = {"intact": self._intact_verdict()}
-        if self.broken:
-            out["broken_line"] = self._broken_verdict()
-        if ropes := [load for load in self.ropes if load.condition == INTACT]:
-            out["seabed_contact"] = _contact_verdict(ropes, self.doubt)
-        return out
-
-    def _intact_verdict(self) -> Verdict:
-        doubt, note = self.doubt, ""
-        if not doubt and all(case.safety < NORMAL for case in self.extremes):
-            doubt = f"The ULS factors were not applied: no load case has a Safety of {NORMAL:g}."
-        if len(cables := np.array(self.system.line_names)[power_cables(self.system)]):
-            note = f"Line {', '.join(cables)} is taken as a power cable and is not checked."
-        return _strength_verdict("Mooring strength, intact", self.intact, doubt, note)
-
-    def _broken_verdict(self) -> Verdict:
-        title, alerts = "Mooring strength, one line broken", self.broken_alerts
-        if free := next((a for a in alerts if a.severity == ERROR), None):
-            return Verdict(result=FAILED, title=f"{title}: {VERDICTS[FAILED]}", reason=free.message)
-        missing = sum(alert.code == "broken_line" for alert in alerts)
-        doubt = f"There is no result in {counted(missing, 'case')}." if missing else self.doubt
-        radii = [found.radius for broken in self.broken for found in broken.extremes.values()]
-        offset = f"The offset reaches {max(radii, default=0):.0f} m; no limit is applied to it."
-        return _strength_verdict(title, self.damaged, doubt, f"{offset} {TRANSIENT}")
-
-    @property
     def broken_alerts(self) -> list[Alert]:
         """The alerts of all failures."""
         return [alert for broken in self.broken for alert in broken.alerts]
@@ -246,42 +210,3 @@ def _anchor_load(anchor: str, loads: Sequence[LineLoad], end: int) -> AnchorLoad
         angle=float(angle.max()),
         case=loads[int(tension.argmax())].case,
     )
-
-
-def _verdict(title: str, failed: bool, doubt: str, reasons: Iterable[str], note: str) -> Verdict:
-    result = FAILED if failed else ATTENTION if doubt else PASSED
-    reason = " ".join(filter(None, (*reasons, doubt)))
-    return Verdict(result=result, title=f"{title}: {VERDICTS[result]}{note}", reason=reason)
-
-
-def _strength_verdict(title: str, loads: Sequence[LineLoad], doubt: str, note: str = "") -> Verdict:
-    if not loads:
-        return _verdict(title, False, doubt or "No line was checked.", (), "")
-    worst = max(loads, key=lambda load: load.utilisation)
-    where = "" if worst.condition == INTACT else f", {worst.condition}"
-    text = (
-        f"The largest utilisation is {worst.utilisation:.2f}, of line {worst.line.name} in load "
-        f"case {load_case_label(worst.case)}{where}."
-    )
-    assumption = ""
-    if assumed := [load for load in loads if load.line.strength_assumed]:
-        line = max(assumed, key=lambda load: load.utilisation).line
-        names = dict.fromkeys(load.line.name for load in worst_by_line(assumed))
-        noun = "lines" if len(names) > 1 else "line"
-        assumption = (
-            f"The MBL is assumed for {noun} {', '.join(names)}, such as "
-            f"{line.breaking_load / 1e3:.0f} kN for a new {line.label}; specify the actual values "
-            "with --strength."
-        )
-    suffix = ", strength assumed" if assumed else ""
-    return _verdict(title, worst.utilisation > 1, doubt, (text, note, assumption), suffix)
-
-
-def _contact_verdict(ropes: Sequence[LineLoad], doubt: str) -> Verdict:
-    worst = min(ropes, key=lambda load: (-load.grounded_length, load.clearance))
-    touches = worst.grounded_length > 0
-    text = f"comes within {worst.clearance:.1f} m of the seabed"
-    if touches:
-        text = f"lies on the seabed over {worst.grounded_length:.3g} m"
-    text = f"Line {worst.line.name} {text} in load case {load_case_label(worst.case)}."
-    return _verdict("Fibre ropes clear of the seabed", touches, doubt, [text], "")

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import asdict
 
 import numpy as np
 
-from fowtio.analysis.load_case import LoadCase
-from fowtio.lifetime.load_cases import conditions_label
+from fowtio.lifetime.load_cases import load_case_label
 from fowtio.lifetime.moorings.checks import (
     INTACT,
-    TRANSIENT,
     AnchorLoad,
     LineLoad,
     MooringChecks,
@@ -23,90 +20,25 @@ from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, circle, paths, scaled_panel
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, columns, table_of
-from model.sizing.components import COMPONENTS
 
+TRANSIENT = (
+    "The transient after the failure is left out: these are the loads about the new equilibrium, "
+    "and the transient overshoot can be larger."
+)
 _FACTORS = {
-    "uls_factors": "On mean and dynamic tension, intact (ULS)",
-    "als_factors": "On mean and dynamic tension, one line broken (ALS)",
+    "uls_factors": "Factors on mean and dynamic tension, intact (ULS)",
+    "als_factors": "Factors on mean and dynamic tension, one line broken (ALS)",
     "capacity_factor": "Characteristic strength over MBL",
     "mooring_factor": "Design fatigue factor of chain and wire",
     "rope_factor": "Design fatigue factor of fibre ropes",
 }
 
 
-def strength_table(lines: Sequence[LineStrength]) -> Table:
-    """Return the strength of every line with its sources."""
-    cells: dict[str, Callable[[LineStrength], object]] = {
-        "Line": lambda line: line.name,
-        "Component": lambda line: COMPONENTS[line.component].label,
-        "Nominal diameter [mm:.0f]": lambda line: 1e3 * line.diameter,
-        "MBL [kN:.0f]": lambda line: line.breaking_load / 1e3,
-        "Source of the MBL": lambda line: line.source,
-        "Fatigue curve": lambda line: line.curve.name if line.curve else "none",
-        "Design fatigue factor [:.1f]": lambda line: line.fatigue_factor,
-        "Source of the factor": lambda line: line.factor_source,
-    }
-    note = (
-        "MBL: minimum breaking load. What is not given (--strength) follows from mass, volume and "
-        "stiffness in the mooring file, for a new line without corrosion or wear."
-    )
-    return table_of("line_strength", "Strength of the mooring lines", lines, cells, note)
-
-
-def factor_table(settings: MooringSettings) -> Table:
-    """Return the safety factors with their sources and the options that set them."""
-    rows = tuple(
-        (
-            text,
-            " and ".join(f"{value:g}" for value in np.ravel(getattr(settings, name))),
-            settings.source(name),
-            f"--{name.replace('_', '-')}",
-        )
-        for name, text in _FACTORS.items()
-    )
-    return Table(
-        name="mooring_factors",
-        title="Safety factors of the moorings",
-        columns=columns("Factor | Value | Source | Option"),
-        rows=rows,
-        note="The ULS factors apply where Safety is 1.35; other load cases have their own factor "
-        "on the whole tension. Check the values against the standards of your project.",
-    )
-
-
-def check_tables(checks: MooringChecks) -> dict[str, Table]:
-    """Return the tables of the limit states by the name of their sheet."""
-    sheets = {"Line tensions": _utilisation_table(checks), "Anchors": _anchor_table(checks.anchors)}
-    if any(broken.extremes for broken in checks.broken):
-        sheets["Broken line"] = _broken_table(checks)
-    if ropes := checks.ropes:
-        sheets["Ropes"] = _rope_table(ropes)
-    return sheets
-
-
-def _case(case: LoadCase) -> str:
-    return f"{case.name}: {conditions_label(case)}"
-
-
-def _utilisation_table(checks: MooringChecks) -> Table:
-    cells: dict[str, Callable[[LineLoad], object]] = {
-        "Line": lambda load: load.line.name,
-        "Condition": lambda load: load.condition,
-        "Mean [kN:.0f]": lambda load: load.mean[load.end] / 1e3,
-        "Maximum [kN:.0f]": lambda load: load.maximum[load.end] / 1e3,
-        "Design tension [kN:.0f]": lambda load: load.design[load.end] / 1e3,
-        "MBL [kN:.0f]": lambda load: load.line.breaking_load / 1e3,
-        "Strength": lambda load: "assumed" if load.line.strength_assumed else "given",
-        "Utilisation [:.2f]": lambda load: load.utilisation,
-        "Governing load case": lambda load: _case(load.case),
-    }
-    note = (
-        "At the end with the larger tension. The utilisation is the design tension over "
-        f"{checks.settings.capacity_factor:g} times the minimum breaking load (MBL)."
-    )
-    note += f" {TRANSIENT}" if checks.broken else " A broken line is not checked (--broken-lines)."
-    loads = [*worst_by_line(checks.intact), *worst_by_line(checks.damaged)]
-    return table_of("line_tensions", "Utilisation of the mooring lines", loads, cells, note)
+def factor_rows(settings: MooringSettings) -> Iterator[tuple[str, str]]:
+    """Yield the name of every safety factor, and its value with the source."""
+    for name, text in _FACTORS.items():
+        values = " and ".join(f"{value:g}" for value in np.ravel(getattr(settings, name)))
+        yield text, f"{values} ({settings.source(name)})"
 
 
 def _failures(checks: MooringChecks) -> Iterator[tuple[str, MooringExtremes, LineLoad]]:
@@ -118,10 +50,11 @@ def _failures(checks: MooringChecks) -> Iterator[tuple[str, MooringExtremes, Lin
             yield broken.name, found, max(loads, key=lambda load: load.utilisation)
 
 
-def _broken_table(checks: MooringChecks) -> Table:
+def broken_table(checks: MooringChecks) -> Table:
+    """Return the position and the most utilised line after every failure."""
     rows = tuple(
         (name, *found.position[:2], np.degrees(found.position[2]), found.radius)
-        + (load.line.name, load.design.max() / 1e3, load.utilisation, _case(load.case))
+        + (load.line.name, load.design.max() / 1e3, load.utilisation, load_case_label(load.case))
         for name, found, load in _failures(checks)
     )
     return Table(
@@ -138,7 +71,8 @@ def _broken_table(checks: MooringChecks) -> Table:
     )
 
 
-def _anchor_table(anchors: Sequence[AnchorLoad]) -> Table:
+def anchor_table(anchors: Sequence[AnchorLoad]) -> Table:
+    """Return the design loads of the anchors."""
     cells: dict[str, Callable[[AnchorLoad], object]] = {
         "Anchor": lambda a: a.anchor,
         "Line": lambda a: a.line,
@@ -148,7 +82,7 @@ def _anchor_table(anchors: Sequence[AnchorLoad]) -> Table:
         "Vertical [kN:.0f]": lambda a: a.vertical / 1e3,
         "Angle [deg:.1f]": lambda a: np.degrees(a.angle),
         "Uplift": lambda a: "yes" if a.uplift else "no",
-        "Governing load case": lambda a: _case(a.case),
+        "Governing load case": lambda a: load_case_label(a.case),
     }
     note = (
         "Loads at the seabed with the factors of the line; each is the largest of all load cases. "
@@ -158,22 +92,6 @@ def _anchor_table(anchors: Sequence[AnchorLoad]) -> Table:
     if any("." in anchor.anchor for anchor in anchors):
         note += " Anchor n.k is the k-th instance of node n, which the MAP++ file repeats."
     return table_of("anchors", "Anchor loads", anchors, cells, note)
-
-
-def _rope_table(ropes: Sequence[LineLoad]) -> Table:
-    cells: dict[str, Callable[[LineLoad], object]] = {
-        "Line": lambda load: load.line.name,
-        "Condition": lambda load: load.condition,
-        "Clearance [m:.1f]": lambda load: load.clearance,
-        "Length on the seabed [m:.1f]": lambda load: load.grounded_length,
-        "Minimum tension [kN:.0f]": lambda load: max(load.minimum, 0.0) / 1e3,
-        "Load case": lambda load: _case(load.case),
-    }
-    note = (
-        "Static shape at the offset that slackens the rope most. Only the intact moorings have a "
-        "verdict."
-    )
-    return table_of("ropes", "Fibre ropes and the seabed", ropes, cells, note)
 
 
 def watch_circle(checks: MooringChecks) -> Drawing:
@@ -215,7 +133,6 @@ def check_data(checks: MooringChecks) -> dict:
     """Return the limit states as JSON data, in SI units."""
     keys = ("anchor", "line", "intact", "tension", "horizontal", "vertical", "angle", "uplift")
     return {
-        "verdicts": {name: asdict(verdict) for name, verdict in checks.verdicts.items()},
         "watch_radius": checks.watch_radius,
         "intact": [_tension_data(load) for load in worst_by_line(checks.intact)],
         "broken_line": [
@@ -235,6 +152,7 @@ def check_data(checks: MooringChecks) -> dict:
         "ropes": [
             {"line": load.line.name, "condition": load.condition, "load_case": load.case.name}
             | {"clearance": load.clearance, "grounded_length": load.grounded_length}
+            | {"minimum_tension": max(load.minimum, 0.0)}
             for load in checks.ropes
         ],
     }

@@ -9,6 +9,7 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.study.forms.form import Form, FormTable, entries, entry, read_table
 from fowtio.study.forms.kinds import TEXT, WORDS, choice, number
 from fowtio.study.load_case_table import table_rows
+from fowtio.study.study_file import DesignLimits
 from model.sizing.components import COMPONENTS
 
 MAX_LINE_DIAMETER = 1.0  # m; a larger value is in mm or cm and would give a false pass
@@ -82,8 +83,8 @@ class LineSpecification:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class MooringSettings:
-    """Settings of the mooring checks; `FatigueSettings` describes them."""
+class MooringSettings(DesignLimits):
+    """Limits and settings of the mooring checks; `FatigueSettings` describes them."""
 
     mooring: str | None = None
     mooring_diameter: float | None = None
@@ -96,7 +97,8 @@ class MooringSettings:
     broken_lines: str = "none"
 
     def __post_init__(self) -> None:
-        for name in ("capacity_factor", "mooring_factor", "rope_factor", "mooring_diameter"):
+        factor_names = "capacity_factor", "mooring_factor", "rope_factor"
+        for name in (*factor_names, "mooring_diameter", *self.given_limits):
             _require_positive(name, getattr(self, name))
         for name in ("uls_factors", "als_factors"):
             object.__setattr__(self, name, factors := tuple(getattr(self, name)))

@@ -26,8 +26,8 @@ class LineStrength:
         None if neither the standard nor the user gives one.
     area : float
         Tension per unit of the curve's stress.
-    source, factor_source : str
-        Of the breaking load and of the design fatigue factor.
+    source : str
+        Of the breaking load.
     strength_assumed, fatigue_assumed : bool
         Whether the breaking load, or the fatigue strength, rests on values that were not given.
     """
@@ -41,7 +41,6 @@ class LineStrength:
     curve: SNCurve | None
     area: float
     fatigue_factor: float
-    factor_source: str
     strength_assumed: bool
     fatigue_assumed: bool
 
@@ -110,7 +109,7 @@ def _strength(
         text = f"N R^{given.slope:g} = {given.constant:g} ({given.source})"
         curve, area = tension_curve(text, given.slope, given.constant), breaking_load / MEGAPASCAL
         known = given.breaking_load
-    factor = "rope_factor" if is_rope else "mooring_factor"
+    factor = settings.rope_factor if is_rope else settings.mooring_factor
     return LineStrength(
         index=k,
         name=str(system.line_names[k]),
@@ -120,8 +119,7 @@ def _strength(
         source=given.source if given.breaking_load else f"assumed, {component.source}",
         curve=curve,
         area=area,
-        fatigue_factor=given.fatigue_factor or getattr(settings, factor),
-        factor_source=given.source if given.fatigue_factor else settings.source(factor),
+        fatigue_factor=given.fatigue_factor or factor,
         strength_assumed=given.breaking_load is None,
         fatigue_assumed=not known,
     )
