@@ -241,11 +241,9 @@ def loads(
         broken_lines=broken_lines,
     )
     model, place = build(load(case)), None if site is None else load_site(site)
-    first, *more = cases or [None]
     states = read_cases(
-        first,
+        cases or [],
         model.structure.hub_height,
-        more,
         weibull=weibull,
         wind_speed=wind_speed,
         turbulence=turbulence,

@@ -1,4 +1,4 @@
-"""The file that `fowtio loads --cases` names: a table, a scatter matrix or a hindcast record."""
+"""The files that `fowtio loads --cases` names: tables, scatter matrices or a hindcast record."""
 
 from __future__ import annotations
 
@@ -24,40 +24,38 @@ _HEAD = 1 << 16  # bytes in which the headings are sought
 
 
 def read_cases(
-    path: Path | None, hub_height: float, more: Sequence[Any] = (), **options: Any
+    paths: Sequence[Path], hub_height: float, **options: Any
 ) -> LoadCases | Hindcast | None:
-    """Read a file with the `Conditions` that are not None; the turbulence is a text.
+    """Read one record, or tables and matrices, with the `Conditions` that are not None.
 
-    The load cases of `more` tables or matrices are appended.
+    The turbulence is a text. The result is None without files.
 
     Raises
     ------
     ModelError
         An option is invalid or does not apply to this kind of file.
     FormatError, CaseError
-        The file cannot be read.
+        A file cannot be read.
     """
     given = {name: value for name, value in options.items() if value is not None}
-    record = path is not None and is_record(path)
+    record = any(map(is_record, paths))
     for name in given:
-        if path is None or (name in _OF_RECORDS and not record):
+        if not paths or (name in _OF_RECORDS and not record):
             kind = "a hindcast record" if name in _OF_RECORDS else "a file"
             raise ModelError(f"--{name.replace('_', '-')} applies only to {kind} given by --cases")
-    if path is None:
+    if not paths:
         return None
     if (text := given.get("turbulence")) is not None:
         try:
-            given["turbulence"] = TURBULENCE.read(text.removesuffix("%"), path.parent)
+            given["turbulence"] = TURBULENCE.read(text.removesuffix("%"), Path())
         except ValueError:
             raise ModelError(f"--turbulence is {text!r}, expected {TURBULENCE.expected}") from None
     conditions = Conditions(**given)
-    if more and any(map(is_record, [path, *more])):
-        raise ModelError("a hindcast record cannot be combined with other files of load cases")
     if record:
-        if conditions.weibull:
-            raise ModelError("--weibull applies only to a scatter matrix, not to a hindcast record")
-        return read_hindcast(path, hub_height, conditions)
-    tables = [read_load_cases(file, conditions) for file in (path, *more)]
+        if len(paths) > 1 or conditions.weibull:
+            raise ModelError("a hindcast record takes neither --weibull nor a second --cases")
+        return read_hindcast(paths[0], hub_height, conditions)
+    tables = [read_load_cases(path, conditions) for path in paths]
     cases = LoadCases(case for table in tables for case in table)
     cases.alerts = tuple(alert for table in tables for alert in table.alerts)
     return cases

@@ -31,7 +31,7 @@ wave_period (s),wave_peak_period (s)"""
 def read(folder, lines, **options):
     path = folder / "record.txt"
     path.write_text("\n".join(lines), encoding="utf-8")
-    return read_cases(path, 100.0, turbulence="B", **options)
+    return read_cases([path], 100.0, turbulence="B", **options)
 
 
 def hourly(head, cells):

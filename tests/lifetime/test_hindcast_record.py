@@ -22,7 +22,7 @@ GAPS = slice(290, 370), slice(65, 665)  # June; all but the ends of a year
 
 def read(folder, text, **options):
     (folder / "record.csv").write_text(text)
-    return read_cases(folder / "record.csv", 100.0, **options)
+    return read_cases([folder / "record.csv"], 100.0, **options)
 
 
 def test_a_row_has_wind_sea_swell_and_current_in_the_axes_of_the_floater(tmp_path):
@@ -53,7 +53,7 @@ def test_wind_components_and_workbooks(tmp_path):
     time = pd.date_range("2020-01-01", periods=2, freq="h")
     columns = {"u10": 1.0, "v10": 1.0, "u100": -6.0, "v100": 8.0, "swh": 2.0, "pp1d": 8.0}
     pd.DataFrame({"time": time, **columns}).to_excel(tmp_path / "era.xlsx", index=False)
-    case = read_cases(tmp_path / "era.xlsx", 100.0).case(1)
+    case = read_cases([tmp_path / "era.xlsx"], 100.0).case(1)
     assert case.wind_speed * np.exp(1j * case.wind_heading) == pytest.approx(-6 + 8j)
     assert case.sea.heading == case.wind_heading
 
@@ -86,7 +86,7 @@ def test_units_below_the_headings_are_used(tmp_path, suffix):
     path.write_text(hourly("", "20,10,8", below="-,[kn],[ft],[s]\n"))
     if suffix == ".xlsx":
         pd.read_csv(path).to_excel(path := path.with_suffix(suffix), index=False)
-    record = read_cases(path, 100.0)
+    record = read_cases([path], 100.0)
     assert (record.wind_speed[0], record.height[0, 0]) == pytest.approx((10.289, 3.048), abs=1e-3)
     assert len(record) == 30
 
@@ -158,9 +158,10 @@ def test_gaps_do_not_shorten_a_year_but_a_short_record_is_not_extrapolated(tmp_p
         ("", lambda k: ",4,8" if k == 5 else "10,2,8", {}, "about 50 % larger"),
     ],
 )
-def test_doubtful_columns_give_a_warning(tmp_path, heading, cells, options, words):
+def test_doubtful_columns_give_an_alert(tmp_path, heading, cells, options, words):
     alerts = read(tmp_path, hourly(heading, cells), **options).alerts
-    assert any(words in alert.message for alert in alerts if alert.severity == "warning")
+    severity = "info" if words.startswith("--") else "warning"  # the record's own values are used
+    assert any(words in alert.message for alert in alerts if alert.severity == severity)
 
 
 @pytest.mark.parametrize(("wind", "speed"), [("U=8-10", 9), ("U=36 km/h", 10), ("U=7 [m/s]", 7)])
@@ -204,7 +205,7 @@ def test_the_standard_name_of_a_netcdf_variable_gives_the_sense_of_a_direction(t
     data["dd"] = "time", [270.0] * 2, {"standard_name": "wind_from_direction"}
     data["thq"] = "time", [90.0] * 2, {"standard_name": "sea_surface_wave_to_direction"}
     xr.Dataset(data, {"time": pd.date_range("2021", periods=2)}).to_netcdf(tmp_path / "record.nc")
-    case = read_cases(tmp_path / "record.nc", 100.0).case(0)
+    case = read_cases([tmp_path / "record.nc"], 100.0).case(0)
     assert (case.wind_heading, case.sea.heading) == pytest.approx((0, 0), abs=1e-12)
 
 

@@ -87,7 +87,7 @@ def test_check_describes_a_table(tmp_path):
     assert rows["design load cases"] == "1.2, 1.3, 6.1"
     assert rows["hours in a year"] == "1200"
     assert rows["turbulence"] == "IEC class B"
-    assert "Hours add up to 1200" in rows["warning"]
+    assert "Hours add up to 1200" in rows["warning"][0]
 
 
 def test_files_that_are_no_table(tmp_path):

@@ -11,6 +11,7 @@ import numpy as np
 from fowtio.design.optimisation.archive import failed_constraints
 from fowtio.design.optimisation.run import SHOWN, OptimisationResult, StageResult, relative_values
 from fowtio.design.optimisation.sensitivity import Findings, shown_row
+from fowtio.lifetime.fatigue.verdicts import fatigue_life
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.sizing.quantities import QUANTITIES, split_name
@@ -250,7 +251,7 @@ def load_case_table(result: OptimisationResult, findings: Findings) -> Table | N
             values.append(float(np.abs(found).max()) * factor)
         rows.append((text, shown, *values, percent(values[-1], values[0])))
     if all(study.has_verdict for study in studies):
-        years = [study.checks[0].life for study in studies]
+        years = [fatigue_life(study.tower, study.settings.design_factor) for study in studies]
         rows.append(("Tower base, fatigue life", "years", *years, percent(years[-1], years[0])))
     heads = columns(
         "Quantity | Unit",
@@ -258,8 +259,8 @@ def load_case_table(result: OptimisationResult, findings: Findings) -> Table | N
         "Change of the last [%:.1f]",
     )
     note = (
-        "By the whole table of `fowtio loads`, with its safety factors on extremes; the search"
-        " takes the load cases of the study."
+        "By the whole table of `fowtio loads`, with its safety factors on extremes and life; the"
+        " search takes the load cases of the study."
     )
     title = f"All design load cases of {result.study.site.path.stem}"
     return Table(name="load_cases", title=title, columns=heads, rows=tuple(rows), note=note)

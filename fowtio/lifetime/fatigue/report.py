@@ -73,7 +73,7 @@ def fatigue_document(study: FatigueStudy) -> Document:
         sections=_sections(sheets, [*_assumptions(study), *study.notes]),
         sheets=[(name, [table]) for name, table in sheets.items()],
         drawings=lambda: _drawings(study),
-        data=_data(study),
+        data=_data(study, notes),
         passed=not has_errors(study.alerts),
         omits_errors=False,
     )
@@ -114,7 +114,7 @@ def _sections(sheets: dict[str, Table], notes: Sequence[str]) -> list[Section]:
     ]
 
 
-def _data(study: FatigueStudy) -> dict:
+def _data(study: FatigueStudy, notes: Sequence[str]) -> dict:
     optional: dict = {}
     if study.strengths:
         optional["moorings"] = _moorings(study)
@@ -145,7 +145,7 @@ def _data(study: FatigueStudy) -> dict:
         "turbulence": turbulence_summary(study.loads.cases),
         "design": {name: _design(study.design, k) for k, name in enumerate(study.design.channels)},
         "tower": _tower(study),
-        "notes": [*notes_of(study.alerts), *study.notes],
+        "notes": notes,
         "units": _UNITS,
         **optional,
     }
@@ -157,7 +157,6 @@ def _moorings(study: FatigueStudy) -> dict:
     if study.moorings is not None:
         data |= moorings.check_data(study.moorings)
     if study.lines and study.has_verdict:
-        data["curve"] = tables.line_curves(study)
         data["damage"] = {f.line.channel: f.damage.total[f.worst] for f in study.lines}
         data["damage_along"] = {
             f.line.name: {"distance": f.distance, "damage": f.damage.total} for f in study.lines

@@ -52,7 +52,6 @@ def basis_table(study: LifetimeLoads) -> Table:
         ("Stress factor", f"{study.factor:.3f}, for stress concentration and thickness"),
         ("Design fatigue factor of the tower", f"{study.settings.design_factor:g}"),
         ("Cycle distribution", study.settings.method.replace("_", " ")),
-        ("Load cases", str(len(cases))),
     )
     if hours := total_hours(cases):
         rows += (
@@ -63,13 +62,9 @@ def basis_table(study: LifetimeLoads) -> Table:
         dynamic = study.loads.model.mooring.dynamics is not None
         static = "quasi-static, which can underestimate tension ranges (option LineDynamics)"
         rows += (("Mooring lines", "dynamic" if dynamic else static),)
-        rows += (("Fatigue curves of the lines", line_curves(study)), *factor_rows(study.settings))
+        curves = dict.fromkeys(line.curve.name for line in study.strengths if line.curve)
+        rows += (("Fatigue curves of the lines", ", ".join(curves)), *factor_rows(study.settings))
     return Table(name="basis", title="Basis", columns=columns("Quantity | Value"), rows=rows)
-
-
-def line_curves(study: LifetimeLoads) -> str:
-    """Return the names of the fatigue curves of the mooring lines."""
-    return ", ".join(dict.fromkeys(line.curve.name for line in study.strengths if line.curve))
 
 
 def period_table(point: OperatingPoint) -> Table:

@@ -218,7 +218,8 @@ def _columns(record: Metocean, conditions: Conditions) -> Iterator[Alert]:
     yield _alert(f"The columns are read as follows: {', '.join(read)}.")
     if unused := record.report.unused:
         text = f"These columns are not recognised and have no effect: {', '.join(unused)}."
-        yield _alert(text, "Rename those of wind, waves or current, and remove the rest.")
+        remedy = "If they describe wind, waves or current, the loads lack them: rename them."
+        yield _alert(text, remedy, WARNING)
     for option, given, own in (
         ("--wind-speed", conditions.wind_speed, {"wind_speed"}),
         ("--turbulence", conditions.turbulence, {"turbulence_intensity", "wind_deviation"}),
