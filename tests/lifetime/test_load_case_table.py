@@ -20,7 +20,7 @@ from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import merged_alerts
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.fatigue.results import FatigueSettings
-from fowtio.lifetime.fatigue.study import fatigue_study
+from fowtio.lifetime.fatigue.study import fatigue_study, tower_fatigue
 from fowtio.lifetime.fatigue.tables import design_table
 from fowtio.lifetime.interpolation.results import Interpolation
 from fowtio.lifetime.load_cases import conditions_label, dominant_sea, total_height
@@ -184,7 +184,23 @@ def test_alike_warnings_are_one(study):
     assert one.message.startswith("A blade vibrates at 30° in 'storm'. This concerns 2 of 2")
     (other,) = merged_alerts(found[:2], {"gusts": gusts})
     assert other.severity == "warning"
-    assert "no governing load case" in other.message
+    assert "governing" not in other.message
+
+
+@pytest.mark.parametrize(("hours", "severity"), [(1.0, "info"), (8000.0, "warning")])
+def test_a_warning_on_a_negligible_part_of_the_damage_is_a_note(study, hours, severity):
+    """A second copy of op12 with more hours keeps the first from governing."""
+    loads = study.loads
+    rows = [0, *range(len(loads.cases))]
+    first, copy = (replace(loads.cases[0], name=n, hours=h) for n, h in (("a", hours), ("b", 9000)))
+    alert = Alert(severity="warning", code="test", message="", states=("a",))
+    cases = (first, copy, *loads.cases[1:])
+    loads = replace(
+        loads, cases=cases, statistics=loads.statistics.take(rows), alerts=(alert,), moorings=()
+    )
+    tower = tower_fatigue(loads, study.settings).damage
+    found = replace(study, loads=loads, design=design_loads(loads), tower=tower, lines=())
+    assert [a.severity for a in found.alerts if a.code == "test"] == [severity]
 
 
 def tower_row(study, utilisation):

@@ -9,20 +9,12 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import (
-    INFO,
-    WARNING,
-    Alert,
-    by_severity,
-    counted,
-    notes_of,
-    similar,
-    without_values,
-)
+from fowtio.alerts import INFO, WARNING, Alert, counted, notes_of, similar, without_values
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.basis import listed_cases
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.load_cases import load_case_label
+from fowtio.report.quantities import LOAD_UNITS
 
 _FACTORS = (
     *("design_factor", "mooring_factor", "rope_factor", "concentration"),
@@ -43,16 +35,30 @@ def governing_cases(study: LifetimeLoads) -> dict[str, LoadCase]:
 
 
 def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
-    """Return the errors and warnings of all load cases, with similar ones merged."""
+    """Return the alerts of all load cases, merged, and ranked by their effect on the lifetime."""
     found = [alert for alert in study.loads.alerts if alert.severity != INFO]
-    known = {(alert.code, without_values(alert.message)) for alert in found}
-    broken = [
-        alert
-        for alert in (study.moorings.broken_alerts if study.moorings else ())
-        if (alert.code, without_values(alert.message.partition(": ")[2])) not in known
-    ]
-    merged = merged_alerts([*found, *broken], governing_cases(study))
-    return tuple(by_severity([*study.site_alerts, *merged]))
+    if study.moorings is not None:
+        known = {(alert.code, without_values(alert.message)) for alert in found}
+        found += [
+            alert
+            for alert in study.moorings.broken_alerts
+            if (alert.code, without_values(alert.message.partition(": ")[2])) not in known
+        ]
+    governing = governing_cases(study)
+    is_load = np.isin(study.design.units, LOAD_UNITS)
+    fractions = study.design.damage_fraction[:, is_load].max(axis=1)
+    # Everyday load cases that govern nothing change no result unless they do a tenth of a damage.
+    shares = {
+        case.name: share
+        for case, share in zip(study.loads.cases, fractions, strict=True)
+        if case.hours and case.safety <= 1 and case.name not in governing
+    }
+    alerts = list(study.site_alerts)
+    for alert in merged_alerts(found, governing):
+        share = sum(shares.get(name, 1.0) for name in alert.states)
+        is_minor = alert.severity == WARNING and alert.states and share < 0.1
+        alerts.append(replace(alert, severity=INFO) if is_minor else alert)
+    return tuple(alerts)
 
 
 def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
@@ -99,19 +105,13 @@ def merged_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> It
         concerned = [name for name in names if name in governing]
         shown = [a for a in group if set(a.states) & governing.keys()] or group
         worst = max(shown, key=lambda a: _numbers(a.message))
-        if not names:
-            yield worst
-        elif not concerned and worst.code == "inflow":
+        if not concerned:
             yield replace(worst, states=names)
-        elif not concerned:
-            text = f"{worst.message} This concerns no governing load case."
-            yield replace(worst, message=text, states=names)
         else:
             example = next(name for name in worst.states if name in governing)
-            such = ", such as" if len(concerned) > 1 else ":"
             text = (
                 f"{worst.message} This concerns {len(concerned)} of "
-                f"{counted(len(governing), 'governing load case')}{such} "
+                f"{counted(len(governing), 'governing load case')}, including "
                 f"{load_case_label(governing[example])}."
             )
             yield replace(worst, message=text, states=names)

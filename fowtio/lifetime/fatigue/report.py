@@ -25,7 +25,6 @@ from fowtio.results.inputs import input_files
 from fowtio.results.tables import assumptions, settings_table
 from model.loads.resultants import BASE_MOMENT
 
-_NOT_PRINTED = ("Verdict", "Load cases", "Notes")
 _LIMITS = (
     "Every load case is stationary. Gusts, faults, start-up and shutdown are not included.",
     "The damage adds up linearly (Palmgren-Miner). Cycles due to the change of the mean load from"
@@ -39,7 +38,9 @@ _LIMITS = (
 
 def fatigue_document(study: FatigueStudy) -> Document:
     """Return fatigue and ultimate loads with the design verdict."""
-    case, sheets, verdict = study.source, _tables(study), study.verdict
+    case = study.source
+    assumed = [*_assumptions(study), *study.notes]
+    sheets = _tables(study, assumed)
     notes = [*notes_of(study.alerts), *study.notes]
     design = sheets["Design loads"]
     main = tuple(row for row in design.rows if row[0] in (BASE_MOMENT, *ROTOR_LOADS))
@@ -55,22 +56,26 @@ def fatigue_document(study: FatigueStudy) -> Document:
             kind="Design verdict and loads over a lifetime",
             origin=f"Study {case.path.name}, {count}",
             commission=case.commission,
-            verdicts=[verdict],
+            verdicts=[study.verdict],
             tables=[sheets["Verdict"], Figures(["system"]), sheets["Natural periods"]],
             one_page=True,
             inputs=_input_files(study),
         ),
         alerts=study.alerts,
         summary=[
-            f"{verdict.title} {verdict.reason}",
+            f"{study.verdict.title} {study.verdict.reason}",
             verdict_table(study.criteria.values(), lambda governing: governing.name),
             replace(design, title="Main loads", rows=main, note=""),
         ],
         details=[
-            *(table for name, table in sheets.items() if name not in _NOT_PRINTED),
+            *(
+                table
+                for name, table in sheets.items()
+                if name not in ("Verdict", "Load cases", "Notes")
+            ),
             Bullets("Notes", notes),
         ],
-        sections=_sections(sheets, [*_assumptions(study), *study.notes]),
+        sections=_sections(sheets, assumed),
         sheets=[(name, [table]) for name, table in sheets.items()],
         drawings=lambda: _drawings(study),
         data=_data(study, notes),
@@ -103,12 +108,11 @@ def _drawings(study: FatigueStudy) -> Iterable[Drawing]:
 def _sections(sheets: dict[str, Table], notes: Sequence[str]) -> list[Section]:
     """Return the sections of the report. The other tables are in the workbook only."""
     basis = [f"{name}: {value}" for name, value in sheets["Basis"].rows]
-    fatigue = Figures(["design", "hindcast_damage", "damage_around"])
     lines = [sheets.get("Mooring lines"), Figures(["line_damage", "watch_circle"])]
     return [
         Section("Failed load cases", [sheets.get("Failed load cases")]),
         Section("Design loads", [sheets["Design loads"], sheets.get("Long-term extremes")]),
-        Section("Fatigue", [fatigue]),
+        Section("Fatigue", [Figures(["design", "hindcast_damage", "damage_around"])]),
         Section("Moorings", [*lines, sheets.get("Broken line")]),
         Section("Basis", [Bullets("Settings", basis), Bullets("Assumptions", notes)]),
     ]
@@ -249,7 +253,7 @@ def _design(design: DesignLoads, k: int) -> dict:
     return out
 
 
-def _tables(study: FatigueStudy) -> dict[str, Table]:
+def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
     """All tables by the name of their sheet."""
     sheets = {
         "Verdict": verdict_table(study.criteria.values(), load_case_label),
@@ -273,5 +277,5 @@ def _tables(study: FatigueStudy) -> dict[str, Table]:
     if study.loads.failed:
         sheets["Failed load cases"] = tables.failure_table(study.loads)
     sheets["Settings"] = settings_table(study.loads.settings)
-    sheets["Notes"] = tables.notes_table(study.alerts, [*study.notes, *_assumptions(study)])
+    sheets["Notes"] = tables.notes_table(study.alerts, assumed)
     return sheets

@@ -317,14 +317,12 @@ def tower_section(diameter: float | None, wall: float | None) -> TubeSection | N
     ModelError
         One of them is missing, or the wall is too thick.
     """
-    if (diameter is None) != (wall is None):
+    if diameter is None and wall is None:
+        return None
+    if diameter is None or wall is None:
         raise ModelError("give the diameter and the wall of the tower base, or neither")
     try:
-        return (
-            None
-            if diameter is None or wall is None
-            else TubeSection(diameter=diameter, thickness=wall)
-        )
+        return TubeSection(diameter=diameter, thickness=wall)
     except ValueError as error:
         raise ModelError(str(error)) from None
 

@@ -97,8 +97,6 @@ class LongTermExtreme:
         The solved row that contributes most to the exceedance of `long_term`.
     solved_fraction : float
         Of this exceedance that is due to solved rows; the rest is interpolated.
-    scatter : float
-        Relative error of the interpolated dynamic part of an expected maximum.
     contour, contour_fractile : float
         Largest expected maximum and 90 % fractile on the contour; NaN without one.
     """
@@ -110,7 +108,6 @@ class LongTermExtreme:
     long_term: float
     case: LoadCase
     solved_fraction: float
-    scatter: float
     contour: float = np.nan
     contour_fractile: float = np.nan
 

@@ -119,7 +119,15 @@ def _limit_table(loads: HindcastLoads) -> Table:
 
 def hindcast_data(loads: HindcastLoads) -> dict:
     """Return the results as JSON data, in SI units unless a heading names another."""
-    keys = "unit", "largest", "annual", "long_term", "contour", "contour_fractile"
+    keys = (
+        "unit",
+        "largest",
+        "annual",
+        "long_term",
+        "contour",
+        "contour_fractile",
+        "solved_fraction",
+    )
     return {
         "record": loads.record.path,
         "rows": len(loads.record),
@@ -134,8 +142,7 @@ def hindcast_data(loads: HindcastLoads) -> dict:
             for name, found in breakdowns(loads).items()
         },
         "extremes": {
-            e.channel: {key: getattr(e, key) for key in (*keys, "solved_fraction", "scatter")}
-            | {"load_case": e.case.name}
+            e.channel: {key: getattr(e, key) for key in keys} | {"load_case": e.case.name}
             for e in loads.extremes
         },
         "limits": {above.channel: above._asdict() for above in loads.limits},

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING, Alert, require_plausible
+from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
 from fowtio.errors import ModelError
 from fowtio.lifetime.hindcast.extremes import (
     LongTermExtreme,
@@ -86,7 +86,14 @@ def hindcast_loads(
     extremes = [
         _extreme(sample, table, name, return_period) for name in extreme_channels(table.statistics)
     ]
-    alerts = list(_alerts(record, return_period))
+    alerts = []
+    if record.years < return_period:
+        text = (
+            f"The record covers {record.years:.2g} of the {return_period:g} years of the return"
+            " period. The long-term extremes lack rarer storms than its own, unlike the contour"
+            " method."
+        )
+        alerts.append(_alert(text))
     try:
         with prefixed("contour"):
             log.info("fitting a joint distribution")
@@ -152,7 +159,6 @@ def _extreme(
         long_term=level,
         case=table.cases[often[solved].argmax()],
         solved_fraction=float(often[solved].sum() / max(often.sum(), 1e-300)),
-        scatter=float(sample.scatter[f"{name} tail"][1]),
     )
 
 
@@ -167,7 +173,7 @@ def _with_contour(extreme: LongTermExtreme, contour: LoadTable) -> LongTermExtre
 
 def _contour_alerts(contour: LoadTable) -> Iterator[Alert]:
     reasons = [failure.reason for failure in contour.failed]
-    reasons += [str(alert) for alert in contour.alerts if alert.severity not in (INFO, WARNING)]
+    reasons += [str(alert) for alert in contour.alerts if alert.severity == ERROR]
     if reasons:
         yield _alert(
             f"The values of the contour method are incomplete or invalid: {reasons[0]}", WARNING
@@ -205,11 +211,3 @@ def _time_above(sample: SolvedRows, table: LoadTable, name: str, limit: float) -
 
 def _alert(message: str, severity: str = INFO) -> Alert:
     return Alert(severity=severity, code="hindcast", message=message)
-
-
-def _alerts(record: Hindcast, return_period: float) -> Iterator[Alert]:
-    if (years := record.years) < return_period:
-        yield _alert(
-            f"The record covers {years:.2g} of the {return_period:g} years of the return period."
-            " The long-term extremes lack rarer storms than its own, unlike the contour method."
-        )

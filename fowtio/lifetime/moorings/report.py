@@ -21,10 +21,6 @@ from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, circle, paths, sca
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, columns, table_of
 
-TRANSIENT = (
-    "The transient after the failure is left out: these are the loads about the new equilibrium, "
-    "and the transient overshoot can be larger."
-)
 _FACTORS = {
     "uls_factors": "Factors on mean and dynamic tension, intact (ULS)",
     "als_factors": "Factors on mean and dynamic tension, one line broken (ALS)",
@@ -66,7 +62,9 @@ def broken_table(checks: MooringChecks) -> Table:
             "Design tension [kN:.0f] | Utilisation [:.2f] | Load case",
         ),
         rows=rows,
-        note=f"{TRANSIENT} The broken line and power cables are removed, the anchors hold in any "
+        note="The transient after the failure is left out: these are the loads about the new "
+        "equilibrium, and the transient overshoot can be larger. "
+        "The broken line and power cables are removed, the anchors hold in any "
         "direction, and the nacelle keeps its angle to the wind.",
     )
 
@@ -150,9 +148,14 @@ def check_data(checks: MooringChecks) -> dict:
             for anchor in checks.anchors
         ],
         "ropes": [
-            {"line": load.line.name, "condition": load.condition, "load_case": load.case.name}
-            | {"clearance": load.clearance, "grounded_length": load.grounded_length}
-            | {"minimum_tension": max(load.minimum, 0.0)}
+            {
+                "line": load.line.name,
+                "condition": load.condition,
+                "load_case": load.case.name,
+                "clearance": load.clearance,
+                "grounded_length": load.grounded_length,
+                "minimum_tension": max(load.minimum, 0.0),
+            }
             for load in checks.ropes
         ],
     }
