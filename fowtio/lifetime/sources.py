@@ -1,7 +1,8 @@
-"""The file that `fowtio loads --cases` names: a table, a scatter matrix or a hindcast record."""
+"""The files that `fowtio loads --cases` names: tables, scatter matrices or a hindcast record."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -22,33 +23,42 @@ _OF_RECORDS = ("wind_height", "shear", "x_bearing")
 _HEAD = 1 << 16  # bytes in which the headings are sought
 
 
-def read_cases(path: Path | None, hub_height: float, **options: Any) -> LoadCases | Hindcast | None:
-    """Read a file with the `Conditions` that are not None; the turbulence is a text.
+def read_cases(
+    paths: Sequence[Path], hub_height: float, **options: Any
+) -> LoadCases | Hindcast | None:
+    """Read one record, or tables and matrices, with the `Conditions` that are not None.
+
+    The turbulence is a text. The result is None without files.
 
     Raises
     ------
     ModelError
         An option is invalid or does not apply to this kind of file.
     FormatError, CaseError
-        The file cannot be read.
+        A file cannot be read.
     """
     given = {name: value for name, value in options.items() if value is not None}
-    record = path is not None and is_record(path)
+    record = any(map(is_record, paths))
     for name in given:
-        if path is None or (name in _OF_RECORDS and not record):
+        if not paths or (name in _OF_RECORDS and not record):
             kind = "a hindcast record" if name in _OF_RECORDS else "a file"
             raise ModelError(f"--{name.replace('_', '-')} applies only to {kind} given by --cases")
-    if path is None:
+    if not paths:
         return None
     if (text := given.get("turbulence")) is not None:
         try:
-            given["turbulence"] = TURBULENCE.read(text.removesuffix("%"), path.parent)
+            given["turbulence"] = TURBULENCE.read(text.removesuffix("%"), Path())
         except ValueError:
             raise ModelError(f"--turbulence is {text!r}, expected {TURBULENCE.expected}") from None
     conditions = Conditions(**given)
-    return (
-        read_hindcast(path, hub_height, conditions) if record else read_load_cases(path, conditions)
-    )
+    if record:
+        if len(paths) > 1 or conditions.weibull:
+            raise ModelError("a hindcast record takes neither --weibull nor a second --cases")
+        return read_hindcast(paths[0], hub_height, conditions)
+    tables = [read_load_cases(path, conditions) for path in paths]
+    cases = LoadCases(case for table in tables for case in table)
+    cases.alerts = tuple(alert for table in tables for alert in table.alerts)
+    return cases
 
 
 def is_record(path: Path) -> bool:
