@@ -256,11 +256,14 @@ def test_the_design_passes_only_if_every_criterion_is_judged_and_met(linear, stu
     assert offset.utilisation == pytest.approx(extremes[0] / 30)
     assert (gap.value, gap.case.name) == (pytest.approx(10 - extremes[1]), "storm")
     for change, result in (
-        ({"offset_limit": None}, "attention"),
+        ({"offset_limit": None}, "passed"),
         ({"offset_limit": 0.99 * offset.value}, "failed"),
         ({"air_gap_limit": 1.01 * gap.value}, "failed"),
     ):
         assert replace(found, settings=replace(found.settings, **change)).verdict.result == result
+    unlimited = replace(found, settings=replace(found.settings, offset_limit=None))
+    assert unlimited.criteria["Offset"].result == "attention"
+    assert "offset" in unlimited.verdict.reason
     error = Alert(severity="error", code="unstable", message="", states=("storm",))
     wrong = replace(found, loads=replace(found.loads, alerts=(error,)))
     assert [row.result for row in wrong.criteria.values()][2:] == 5 * ["attention"]

@@ -17,15 +17,18 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import matplotlib.pyplot as plt
+import numpy as np
+import pandas as pd
 from PIL import Image
 
 import fowtio
+from model.environment.metocean.joint_distribution import sample
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "docs/figures/guides"
 _BLOCK = re.compile(r'^```(\w*)(?: title="(.+?)")?\n(.*?)^```', re.M | re.S)
 _OC4 = "validation/oc4_deepcwind"
-_SCREEN = "1100,900"  # pixels
+_SCREEN = "1100,1230"  # pixels
 
 # By page: the commands, and the image or the page of a browser among the results of the last one.
 OF_COMMANDS = {
@@ -35,6 +38,21 @@ OF_COMMANDS = {
         ["init my_spar --hull my_spar.toml --depth 200 --site tuscany", "run my_spar/my_spar.fowt"],
         "system.png",
     ),
+    "client_report": (
+        [
+            "loads my_study/oc4.fowt --cases scatter.csv --weibull 10.5 2.2 --turbulence B"
+            " --cases storms.csv --strength lines.csv --offset-limit 30 --heel-limit 10"
+            " --acceleration-limit 3 --air-gap-limit 1.5"
+        ],
+        "loads.html",
+    ),
+    "load_cases": (["loads my_study/oc4.fowt --site fino1"], "design.png"),
+    "mooring_checks": (
+        [f"loads my_study/oc4.fowt --cases {_OC4}/load_cases.csv --broken-lines all"],
+        "watch_circle.png",
+    ),
+    "site_and_fatigue": (["contour sardinia"], "*contour*.png"),
+    "hindcast": (["loads my_study/oc4.fowt --cases hindcast.csv"], "hindcast_damage.png"),
     "single_files": (
         [f"modes {_OC4}/oc4_files.fowt --wind-speeds 0,8,11,14,18,24"],
         "campbell.png",
@@ -85,8 +103,9 @@ def draw(page: str) -> None:
         fowtio.start_study("my_study")
         Path("validation").symlink_to(ROOT / "validation")
         for _, title, text in blocks:
-            if title:
+            if title and not Path(title).exists():
                 Path(title).write_text(text, encoding="utf-8")
+        _write_hindcast("hindcast.csv")
         if page in OF_PYTHON:
             exec("\n".join(text for kind, _, text in blocks if kind == "python"), {})
             plt.close("all")
@@ -94,7 +113,16 @@ def draw(page: str) -> None:
         else:
             image = _of_commands(*OF_COMMANDS[page])
         # A palette makes the file several times smaller.
-        Image.open(image).convert("RGB").quantize(128).save(FOLDER / f"{page}.png", optimize=True)
+        Image.open(image).convert("RGB").quantize(256, Image.Quantize.FASTOCTREE).save(
+            FOLDER / f"{page}.png", optimize=True
+        )
+
+
+def _write_hindcast(name: str) -> None:
+    """Write a year of random, independent hours of a bundled site."""
+    hours = sample(fowtio.load_site("sardinia").model, 8766, np.random.default_rng(3))
+    time = pd.date_range("2001-01-01", periods=len(hours), freq="h", name="time")
+    pd.DataFrame(hours, time, ["wind speed (m/s)", "Hs (m)", "Tp (s)"]).clip(0.001).to_csv(name)
 
 
 def _of_commands(commands: list[str], pattern: str) -> Path:
@@ -110,7 +138,9 @@ def _of_commands(commands: list[str], pattern: str) -> Path:
     browser = ["chromium", "--headless", "--no-sandbox", "--hide-scrollbars"]
     size = [f"--window-size={_SCREEN}", "--virtual-time-budget=2000"]
     subprocess.run(
-        [*browser, *size, "--screenshot=page.png", result.resolve().as_uri()], check=True
+        [*browser, *size, "--screenshot=page.png", result.resolve().as_uri()],
+        check=True,
+        capture_output=True,
     )
     return Path("page.png")
 

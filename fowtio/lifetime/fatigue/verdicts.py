@@ -88,7 +88,7 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
 
 
 def design_verdict(criteria: Collection[Criterion]) -> Verdict:
-    """Return in one sentence whether the design passes, and why."""
+    """Return whether the design passes, and why."""
     failed = [row for row in criteria if row.result == FAILED]
     if failed:
         reasons = "; ".join(map(_failure, failed))
@@ -97,15 +97,19 @@ def design_verdict(criteria: Collection[Criterion]) -> Verdict:
     for row in criteria:
         if row.doubt:
             doubts.setdefault(row.doubt, []).append(row.name.lower())
+    # The limits of the motions are the user's choice, so a design can pass without them.
+    unlimited = doubts.pop(NO_LIMIT, [])
     if doubts:
         listed = "; ".join(f"{', '.join(names)} ({doubt})" for doubt, names in doubts.items())
         reason = f"no criterion fails, but these cannot be judged: {listed}."
         return Verdict(result=ATTENTION, title="The verdict is inconclusive:", reason=reason)
     worst = max(criteria, key=lambda row: row.utilisation or 0.0)
     reason = (
-        f"it meets all {len(criteria)} criteria, and the largest utilisation is "
-        f"{worst.utilisation:.2f} ({worst.name.lower()})."
+        f"it meets all {len(criteria) - len(unlimited)} criteria that have a limit, and the largest"
+        f" utilisation is {worst.utilisation:.2f} ({worst.name.lower()})."
     )
+    if unlimited:
+        reason += f" No limit is given for: {', '.join(unlimited)}."
     return Verdict(result=PASSED, title="The design passes:", reason=reason)
 
 
