@@ -48,10 +48,10 @@ OF_COMMANDS = {
     ),
     "load_cases": (["loads my_study/oc4.fowt --site fino1"], "design.png"),
     "mooring_checks": (
-        [f"loads my_study/oc4.fowt --cases {_OC4}/load_cases.csv --broken-lines all"],
+        [f"loads my_study/oc4.fowt --cases {_OC4}/load_cases.csv --broken-lines governing"],
         "watch_circle.png",
     ),
-    "site_and_fatigue": (["contour sardinia"], "*contour*.png"),
+    "site_and_fatigue": (["contour sardinia"], "isolines_plan.png"),
     "hindcast": (["loads my_study/oc4.fowt --cases hindcast.csv"], "hindcast_damage.png"),
     "single_files": (
         [f"modes {_OC4}/oc4_files.fowt --wind-speeds 0,8,11,14,18,24"],
