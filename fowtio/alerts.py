@@ -1,10 +1,14 @@
-"""Alerts: errors, warnings and notes about a model or its results."""
+"""Alerts: errors, warnings and notes about a model or its results.
+
+An error says that the result must not be used, and a warning that a named result may be off by more
+than about 10 %. Everything else is a note.
+"""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from html import escape
 from pathlib import Path
 
@@ -16,6 +20,30 @@ PASSED, ATTENTION, FAILED = "passed", "attention", "failed"  # results in JSON, 
 PASS, INCONCLUSIVE, FAIL = "pass", "inconclusive", "fail"
 VERDICTS = {PASSED: PASS, ATTENTION: INCONCLUSIVE, FAILED: FAIL}
 SIGNS = {PASSED: "✓", ATTENTION: "▲", FAILED: "✕"}
+WARNING_EFFECT = 0.1  # relative error of a result above which an alert is a warning
+_UNKNOWN_EFFECT = 0.5  # for the order only; most alerts without an estimate concern a wrong input
+_INSTABILITIES = ("unstable", "damping", "edgewise", "unstable_mode", "state_space_unstable")
+# The codes of the alerts that a cause can bring about. Of one code, the larger effect is the cause;
+# there must be no other cycle.
+_CONSEQUENCES = {
+    "no_aerodynamics": "no_controller deck_condition",
+    "no_controller": "deck_condition",
+    "no_moorings": "natural_period published_period offset large_motion",
+    "constants": "balance offset",
+    "another_hull": "haskind balance published_period",
+    "anchors": "mooring_depth line_properties asymmetric_moorings mooring_lines",
+    "line_properties": "balance natural_period published_period mooring_lines",
+    "balance": "offset published_period",
+    "natural_period": "published_period",
+    "sea": "sea_spectrum large_motion air_gap slack_line",
+    "frequency_grid": "sea_spectrum",
+    "unstable": "damping light_damping overspeed rotor_convergence large_motion",
+    "damping": "light_damping overspeed rotor_convergence",
+    "edgewise": "light_damping",
+    "undamped": "undamped light_damping unresolved_resonance",
+    "offset": "large_motion",
+    "large_motion": "air_gap slack_line stiffening",
+}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -34,6 +62,10 @@ class Alert:
         What to do about it.
     states : tuple of str
         Names of the load cases that it concerns; empty: all.
+    effect : float or None
+        Estimated relative error of the result that the message names; None without an estimate.
+    related : tuple of Alert
+        Further alerts with the same cause; only `by_cause` fills it.
     """
 
     severity: str
@@ -41,6 +73,8 @@ class Alert:
     message: str
     remedy: str = ""
     states: tuple[str, ...] = ()
+    effect: float | None = None
+    related: tuple[Alert, ...] = ()
 
     def __str__(self) -> str:
         return f"{self.message} {self.remedy}".strip()
@@ -74,18 +108,22 @@ class Verdict:
 
 def plausibility(alerts: Iterable[Alert]) -> Verdict:
     """Return what the checks of a study found, as one verdict."""
-    found = list(dict.fromkeys(alerts))
-    errors, warnings = (sum(a.severity == kind for a in found) for kind in (ERROR, WARNING))
-    if errors:
+    severities = [alert.severity for alert in by_cause(alerts)]
+    if errors := severities.count(ERROR):
         reason = "No statistics are shown for the load cases concerned."
         return Verdict(
             result=FAILED, title=f"Plausibility: {counted(errors, 'error')}", reason=reason
         )
-    if warnings:
-        reason = "The validity of the results is limited."
+    if warnings := severities.count(WARNING):
+        reason = "The results that they name may be off by more than 10 %."
         title = f"Plausibility: {counted(warnings, 'warning')}"
         return Verdict(result=ATTENTION, title=title, reason=reason)
     return Verdict(result=PASSED, title="Plausibility: no errors, no warnings")
+
+
+def severity_of(effect: float) -> str:
+    """Return the severity of an alert from the relative error of the result that it names."""
+    return WARNING if effect > WARNING_EFFECT else INFO
 
 
 def counted(number: int, noun: str) -> str:
@@ -133,17 +171,76 @@ def require_plausible(
 
 
 def by_severity(alerts: Iterable[Alert]) -> list[Alert]:
-    """Return alerts with errors first, each one once."""
-    return sorted(dict.fromkeys(alerts), key=lambda alert: SEVERITIES.index(alert.severity))
+    """Return each alert once: errors first, and of one severity instabilities and large effects."""
+
+    def rank(alert: Alert) -> tuple:
+        effect = alert.effect or _UNKNOWN_EFFECT
+        return SEVERITIES.index(alert.severity), alert.code not in _INSTABILITIES, -effect
+
+    return sorted(dict.fromkeys(alerts), key=rank)
+
+
+def by_cause(alerts: Iterable[Alert]) -> list[Alert]:
+    """Return one error or warning for each cause, in the order of `by_severity`; no notes.
+
+    It is the worst of the `similar` alerts about the cause. The others, and the alerts about its
+    consequences, become its `related` alerts.
+    """
+    groups = similar(a for a in by_severity(alerts) if a.severity != INFO)
+
+    def origin(group: list[Alert]) -> list[Alert]:
+        causes = (other for other in groups if _explains(other, group[0]))
+        return next(map(origin, causes), group)
+
+    origins = [origin(group) for group in groups]
+    out = []
+    for group in (group for group in groups if group in origins):
+        worst = max(group, key=lambda alert: (alert.effect or 0.0, _magnitudes(alert.message)))
+        members = [a for g, root in zip(groups, origins, strict=True) if root is group for a in g]
+        states = dict.fromkeys(name for alert in group for name in alert.states)
+        remedy = worst.remedy
+        if others := [name for name in states if name not in worst.states]:
+            remedy += f" There are similar alerts for {first_few(map(repr, others))}."
+        elif len(group) > 1:
+            remedy += f" There are {len(group)} alerts like this one."
+        if codes := dict.fromkeys(a.code for a in members if a not in group):
+            remedy += f" Related alerts: {', '.join(codes)}."
+        members.remove(worst)
+        out.append(
+            replace(worst, remedy=remedy.strip(), states=tuple(states), related=tuple(members))
+        )
+    return out
+
+
+def _explains(group: list[Alert], alert: Alert) -> bool:
+    """Return whether an alert can follow from similar ones. No error hides behind a warning."""
+    cause = group[0]
+    return (
+        alert.code in _CONSEQUENCES.get(cause.code, "").split()
+        and (cause.code != alert.code or (cause.effect or 0) > (alert.effect or 0))
+        and (cause.severity == ERROR or alert.severity != ERROR)
+        and any(not a.states or set(a.states) & set(alert.states) for a in group)
+    )
+
+
+def _magnitudes(message: str) -> list[float]:
+    """Return the magnitudes of the numbers of a message; in most checks, larger ones are worse."""
+    return [float(text) for text in re.findall(r"\d+(?:\.\d+)?", re.sub(r"'[^']*'", "", message))]
+
+
+def first_few(names: Iterable[str]) -> str:
+    """Return up to three names, and the number of the others."""
+    texts = list(names)
+    return ", ".join(texts[:3]) + (f" and {len(texts) - 3} more" if len(texts) > 3 else "")
 
 
 def without_values(message: str) -> str:
-    """Return a message without names in quotes and numbers, by which similar ones are found."""
-    return re.sub(r"'[^']*'|[-+−]?\d[\d.]*", "", message)
+    """Return a message without quotes, parentheses, channel names and numbers."""
+    return re.sub(r"'[^']*'|\([^()]*\)|\b[A-Z][a-z]+[A-Z]\w*|[-+−]?\d[\d.]*", "", message)
 
 
 def similar(alerts: Iterable[Alert]) -> list[list[Alert]]:
-    """Return the groups of alerts that differ only in quoted names and numbers."""
+    """Return the groups of alerts that have the same text `without_values`."""
     groups: dict[tuple, list[Alert]] = {}
     for alert in alerts:
         key = alert.severity, alert.code, without_values(alert.message)

@@ -156,10 +156,12 @@ class Document:
     Attributes
     ----------
     summary, closing : sequence of Block
-        What the terminal shows before and after the line about the files. With the alerts, they
-        should fit on one screen.
+        What the terminal shows before and after the line about the files. It shortens their tables
+        to fit one screen, and omits the notes below the tables.
     details : sequence of Block
         What `--details` adds after the summary.
+    notes : sequence of str
+        Remarks that `--details` lists after the notes among the alerts.
     parts : sequence of Document
         Documents that the terminal shows first, such as one per study.
     data : mapping
@@ -189,6 +191,7 @@ class Document:
     alerts: Sequence[Alert] = ()
     summary: Sequence[Block] = ()
     details: Sequence[Block] = ()
+    notes: Sequence[str] = ()
     closing: Sequence[Block] = ()
     parts: Sequence[Document] = ()
     data: Mapping[str, Any] = field(default_factory=dict)

@@ -17,14 +17,12 @@ from fowtio.alerts import (
     ATTENTION,
     ERROR,
     FAILED,
-    INFO,
     SIGNS,
     WARNING,
     Alert,
-    by_severity,
+    by_cause,
     counted,
     notes_of,
-    similar,
 )
 from fowtio.report.document import (
     EXPLORER,
@@ -40,7 +38,14 @@ from fowtio.report.document import (
 )
 from fowtio.report.drawing import Picture
 from fowtio.report.provenance import input_table, versions
-from fowtio.report.table import Table, columns, typeset_numbers, with_options, without_options
+from fowtio.report.table import (
+    Table,
+    columns,
+    marked,
+    typeset_numbers,
+    with_options,
+    without_options,
+)
 from fowtio.resources import template_folder
 from fowtio.study.study_file import IMAGES, Commission
 
@@ -64,16 +69,19 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
     )
     environment.filters["typeset"] = typeset_numbers
     cover, first = document.cover or Cover(kind="", origin=""), _FirstPage()
-    page, assumptions = _Page(environment, pictures), _notes(document.alerts)
+    page, assumptions = _Page(environment, pictures, document.alerts), _notes(document.alerts)
     verdicts = [replace(v, reason=first.worded(v.reason, v.title)) for v in cover.verdicts]
-    alerts = first.alerts(document.alerts)
+    causes = by_cause(document.alerts)
+    alerts = [
+        replace(a, message=first.worded(str(a), a.severity.capitalize()), remedy="") for a in causes
+    ]
     tables = page.blocks(
         replace(t, note=first.worded(t.note, t.title)) if isinstance(t, Table) else t
         for t in cover.tables
     )
     notes = [
         Bullets("Assumptions and limits of the model", assumptions),
-        Bullets("Similar alerts in other load cases", first.repeated),
+        Bullets("Related and similar alerts", [str(r) for a in causes for r in a.related]),
         Bullets("Program options that concern the summary", first.shortened),
     ]
     own = (_without(assumptions, section) for section in document.sections)
@@ -86,7 +94,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         details=_details(cover.commission or Commission()),
         logo=_logo(cover.commission),
         verdicts=verdicts,
-        alerts=alerts_html(alerts),
+        alerts=_serious_html(alerts),
         tables=tables,
         notes=len(sections) - 1 if any(each.items for each in notes) else None,
         sections=sections,
@@ -114,22 +122,6 @@ class _FirstPage:
 
     def __init__(self) -> None:
         self.shortened: list[str] = []
-        self.repeated: list[str] = []
-
-    def alerts(self, alerts: Iterable[Alert]) -> list[Alert]:
-        """Return errors and warnings; the first one of several load cases stands for the others."""
-        out = []
-        for first, *more in similar(a for a in by_severity(alerts) if a.severity != INFO):
-            cases = dict.fromkeys(name for a in more for name in a.states)
-            if len(more) > 1 and all(a.states and a.states != first.states for a in more):
-                self.repeated += map(str, more)
-                also = f"The section Notes has similar alerts for {', '.join(map(repr, cases))}."
-                first, more = replace(first, remedy=f"{first.remedy} {also}".strip()), []
-            out += [
-                replace(a, message=self.worded(str(a), a.severity.capitalize()), remedy="")
-                for a in (first, *more)
-            ]
-        return out
 
     def worded(self, text: str, subject: str) -> str:
         if (short := without_options(text)) != text:
@@ -141,8 +133,15 @@ class _FirstPage:
 class _Page:
     """Renders blocks in the order of the page, and numbers their figures and tables."""
 
-    def __init__(self, environment: jinja2.Environment, pictures: Mapping[str, Picture]):
-        self._environment, self._pictures = environment, pictures
+    def __init__(
+        self,
+        environment: jinja2.Environment,
+        pictures: Mapping[str, Picture],
+        alerts: Sequence[Alert],
+    ):
+        self._environment = environment
+        self._pictures = pictures
+        self._alerts = alerts
         self._counts: Counter[str] = Counter()
 
     def sections(self, sections: Iterable[Section]) -> list[dict]:
@@ -193,7 +192,7 @@ class _Page:
 
     def _table(self, table: Table, kind: str = "Table ") -> Table:
         title, note = self._numbered(kind, table.title), typeset_numbers(table.note)
-        return replace(table, title=title, note=note)
+        return marked(replace(table, title=title, note=note), self._alerts)
 
     def _figure(self, picture: Picture) -> str:
         title, caption = self._numbered("Figure ", picture.title), typeset_numbers(picture.caption)
@@ -218,17 +217,19 @@ def _text(text: str) -> str:
     return escape(typeset_numbers(text))
 
 
+def _serious_html(alerts: Sequence[Alert]) -> str:
+    rows = "".join(
+        f'<li class="{a.severity}"><strong><b aria-hidden="true">{_SIGN_OF[a.severity]}</b> '
+        f"{a.severity.capitalize()}.</strong> "
+        f"{escape(str(a))} <code>{escape(a.code)}</code></li>"
+        for a in alerts
+    )
+    return rows and f'<ul class="serious">{rows}</ul>'
+
+
 def alerts_html(alerts: Sequence[Alert]) -> str:
     """Return alerts as HTML; notes are folded, as suits a notebook."""
-    out = ""
-    if serious := [a for a in by_severity(alerts) if a.severity != INFO]:
-        rows = "".join(
-            f'<li class="{a.severity}"><strong><b aria-hidden="true">{_SIGN_OF[a.severity]}</b> '
-            f"{a.severity.capitalize()}.</strong> "
-            f"{escape(str(a))} <code>{escape(a.code)}</code></li>"
-            for a in serious
-        )
-        out += f'<ul class="serious">{rows}</ul>'
+    out = _serious_html(by_cause(alerts))
     if notes := _notes(alerts):
         rows = "".join(f"<li>{escape(note)}</li>" for note in notes)
         title = counted(len(notes), "note")

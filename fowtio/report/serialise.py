@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from fowtio import __version__
+from fowtio.alerts import INFO, by_cause
 from fowtio.report.document import Document
 from model.describe import reported
 
@@ -24,7 +25,8 @@ def to_json(document: Document) -> str:
 
 def _object(document: Document) -> dict[str, Any]:
     data = {"version": __version__, **document.data}
-    data.setdefault("alerts", document.alerts)
+    notes = [alert for alert in document.alerts if alert.severity == INFO]
+    data.setdefault("alerts", [*by_cause(document.alerts), *notes])
     data.setdefault("files", document.files)
     stated = data.pop("units", {})
     return {**data, "units": _units(data) | stated}

@@ -6,12 +6,15 @@ import math
 import re
 import textwrap
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import Decimal
 from html import escape
 from itertools import zip_longest
 from typing import Any
 
+from fowtio.alerts import ATTENTION, INFO, SIGNS, Alert, concerning
+
+MARK = SIGNS[ATTENTION]  # of doubtful numbers
 ROW = "unit of the row"  # of a column whose units are in the column "Unit"
 
 _NARROW = 9  # characters: headings are not broken into narrower lines
@@ -46,6 +49,15 @@ _SUPERSCRIPT = str.maketrans("-0123456789", "⁻⁰¹²³⁴⁵⁶⁷⁸⁹")
 _SPACE = "\N{NARROW NO-BREAK SPACE}"
 _OPTION = r"(?<![\w-])--[a-z]"
 _SENTENCE_END = re.compile(r"(?<=\.) (?=[A-Z-])")
+
+
+class Doubtful(float):
+    """A number that a table shows with the `MARK`."""
+
+
+def damping_cell(ratio: float) -> float:
+    """Return a damping ratio in per cent. It is marked if it is negative beyond rounding."""
+    return Doubtful(100 * ratio) if ratio < -1e-4 else 100 * float(ratio)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -113,6 +125,10 @@ class Table:
         Texts, numbers, and None for an empty cell.
     note : str
         Line below the table.
+    case : str
+        Name of the load case, if the table shows a single one.
+    digits : int or None
+        Significant digits beyond which decimals are omitted.
     """
 
     name: str
@@ -120,6 +136,8 @@ class Table:
     columns: tuple[Column, ...]
     rows: tuple[tuple, ...]
     note: str = ""
+    case: str = ""
+    digits: int | None = None
 
     def __post_init__(self):
         for row in self.rows:
@@ -246,7 +264,39 @@ class Table:
             return value
         if column.scientific is not None:
             return scientific(value, column.scientific)
-        return number(value, self.unit(row, k), column.decimals)
+        text = number(value, self.unit(row, k), column.decimals)
+        if self.digits and "." in text and column.decimals is None:
+            whole, _, fraction = text.lstrip("−0").partition(".")
+            text = number(value, decimals=min(len(fraction), max(self.digits - len(whole), 0)))
+        return f"{MARK} {text}" if isinstance(value, Doubtful) else text
+
+
+def marked(table: Table, alerts: Sequence[Alert]) -> Table:
+    """Return a table with the `MARK` at the rows that errors and warnings concern, and its legend.
+
+    A row is that of a channel if there is a column "Channel", and is marked if an alert names the
+    channel. Otherwise it is that of the load case in the column "Load case".
+    """
+    names = [column.name for column in table.columns]
+    serious = [alert for alert in alerts if alert.severity != INFO]
+    rows = []
+    for row in table.rows:
+        cells = dict(zip(names, row, strict=True))
+        case = cells.get("Load case", table.case)
+        relevant = concerning(serious, [case]) if case else ()
+        if channel := cells.get("Channel"):
+            relevant = tuple(a for a in relevant if channel in re.findall(r"[\w\[\]]+", a.message))
+        subject = channel or cells.get("Load case")
+        rows.append(tuple(f"{c} {MARK}" if relevant and c and c is subject else c for c in row))
+    table = replace(table, rows=tuple(rows))
+    if any(map(has_mark, rows)):
+        return replace(table, note=f"{table.note} {MARK} Doubtful; see the alerts.".strip())
+    return table
+
+
+def has_mark(row: tuple) -> bool:
+    """Return whether a row of a table has a doubtful cell."""
+    return any(isinstance(cell, Doubtful) or MARK in str(cell) for cell in row)
 
 
 def _unit_heading(column: Column) -> str:

@@ -15,17 +15,20 @@ from contextlib import AbstractContextManager
 from dataclasses import replace
 from pathlib import Path
 
-from fowtio.alerts import ERROR, INFO, by_severity, counted
+import numpy as np
+
+from fowtio.alerts import ERROR, by_cause, counted, first_few, notes_of
 from fowtio.progress import handled_by, log
 from fowtio.report.document import EXPLORER, Block, Bullets, Document, Rows, Verbatim
-from fowtio.report.table import Table
+from fowtio.report.table import MARK, Table, has_mark, marked
 
-_WIDEST = 120  # characters
+_WIDEST, _SCREEN = 120, 45  # characters and lines
+_DIGITS = 4  # significant, of the numbers on one screen
 _FIRST_LINE, _PAUSE = 2.0, 10.0  # s, of progress that is not on a terminal
 _ASCII = dict(
     zip(
-        "−–─·×≤≥→°σω√",
-        ["-", "-", "-", ".", "x", "<=", ">=", "->", "deg", "std", "omega", "sqrt"],
+        "−–─·×≤≥→°σω√▲…",
+        ["-", "-", "-", ".", "x", "<=", ">=", "->", "deg", "std", "omega", "sqrt", "!", "..."],
         strict=True,
     )
 )
@@ -100,18 +103,68 @@ def print_document(document: Document, *, details: bool = False) -> None:
 
 
 def to_text(document: Document, *, details: bool = False) -> str:
-    """Return a document in the width of the terminal, at most 120 characters."""
+    """Return a document in the width of the terminal, at most 120 characters.
+
+    Without `details`, long tables and lists of alerts are shortened until it fits on one screen.
+    """
     width = min(shutil.get_terminal_size((_WIDEST, 24)).columns, _WIDEST)
+    if details:
+        return _text(document, width, None)
+    # A narrow terminal gets the rows of a wide one. Lists, such as that of --inputs, stay whole.
+    fitting = (n for n in range(32, 1, -1) if _text(document, _WIDEST, n).count("\n") < _SCREEN)
+    return _text(document, width, next(fitting, 1))
+
+
+def _text(document: Document, width: int, limit: int | None, *, is_part: bool = False) -> str:
+    """Return a document with at most `limit` alerts and rows of each table; None gives details."""
+    blocks = []
+    for block in [*document.summary, *(() if limit else document.details)]:
+        if isinstance(block, Table):
+            blocks.append(_table(marked(block, document.alerts), width, limit))
+        else:
+            blocks.append(_block(block, width))
+    notes = list(dict.fromkeys([*notes_of(document.alerts), *document.notes]))
     texts = [
         _wrapped(document.title, width),
-        _alert_box(document, width),
-        *(to_text(part, details=details) for part in document.parts),
-        *(_block(block, width) for block in document.summary),
-        *(_block(block, width) for block in document.details if details),
-        _files(document.files),
-        *(_block(block, width) for block in document.closing),
+        _alert_box(document, width, limit),
+        *(_text(part, width, limit, is_part=True) for part in document.parts[:limit]),
+        *blocks,
+        "" if limit else _block(Bullets("Notes", notes), width),
     ]
+    footer = []
+    if any(MARK in text for text in blocks) and limit:
+        footer.append(f"{MARK} marks doubtful results.")
+    if limit and (notes or document.details or document.parts):
+        what = f"{counted(len(notes), 'note')} and " if notes else ""
+        footer.append(f"--details prints {what}the full results.")
+    if not is_part:
+        texts.append(f"{_wrapped(' '.join(footer), width)}\n{_files(document.files)}".strip())
+    texts += [_block(block, width) for block in document.closing]
     return "\n\n".join(filter(None, texts))
+
+
+def _table(table: Table, width: int, limit: int | None) -> str:
+    """Return a table with its note, or with at most `limit` rows.
+
+    Marked rows are preferred, and then those with the largest value of a column.
+    """
+    if not table.rows:
+        return ""
+    note = table.note
+    if limit:
+        sizes = [[abs(c) if isinstance(c, float) else 0.0 for c in row] for row in table.rows]
+        largest = list(np.argmax(sizes, axis=0))
+        order = sorted(
+            range(len(sizes)), key=lambda k: (not has_mark(table.rows[k]), k not in largest)
+        )
+        note = _omitted(len(order) - limit, "row")
+        rows = tuple(table.rows[k] for k in sorted(order[:limit]))
+        table = replace(table, rows=rows, digits=_DIGITS)
+    return f"{replace(table, note='').fitted(width)}\n{_wrapped(note, width)}".strip("\n")
+
+
+def _omitted(count: int, noun: str) -> str:
+    return f"… and {counted(count, f'more {noun}')} (--details)" if count > 0 else ""
 
 
 def _block(block: Block, width: int) -> str:
@@ -119,8 +172,6 @@ def _block(block: Block, width: int) -> str:
     match block:
         case str():
             lines = [_wrapped(block, width)]
-        case Table() if block.rows:
-            lines = [replace(block, note="").fitted(width), _wrapped(block.note, width)]
         case Rows(title, rows) if rows:
             indent = max(len(label) for label, _ in rows)
             lines = [_wrapped(title, width)]
@@ -132,20 +183,22 @@ def _block(block: Block, width: int) -> str:
     return "\n".join(filter(None, lines))
 
 
-def _alert_box(document: Document, width: int) -> str:
-    """Return errors and warnings in a box."""
-    serious = [a for a in by_severity(document.alerts) if a.severity != INFO]
-    if not serious:
+def _alert_box(document: Document, width: int, limit: int | None) -> str:
+    """Return errors and warnings in a box; without a `limit`, the related alerts too."""
+    causes = by_cause(document.alerts)
+    if not causes:
         return ""
     lines = []
-    for alert in serious:
-        text, head = f"{alert} [{alert.code}]", f"{alert.severity.upper():8}"
-        lines += textwrap.wrap(text, width - 2, initial_indent=head, subsequent_indent=" " * 8)
-    failed = dict.fromkeys(name for a in serious if a.severity == ERROR for name in a.states)
+    for alert in causes[:limit]:
+        lines.append(_wrapped(f"{alert} [{alert.code}]", width - 2, f"{alert.severity.upper():8}"))
+        for related in () if limit else alert.related:
+            lines.append(_wrapped(f"{related} [{related.code}]", width - 2, "        - "))
+    lines.append(_omitted(len(causes) - len(causes[:limit]), "alert"))
+    failed = dict.fromkeys(n for a in document.alerts if a.severity == ERROR for n in a.states)
     if failed and document.omits_errors:
-        lines += textwrap.wrap(f"No statistics for {', '.join(failed)}.", width - 2)
-    top, bottom = "┌─ Alerts ".ljust(width, "─"), "└".ljust(width, "─")
-    return "\n".join([top, *(f"│ {line}" for line in lines), bottom])
+        lines.append(f"No statistics for {first_few(failed)}.")
+    body = textwrap.indent("\n".join(filter(None, lines)), "│ ")
+    return "\n".join(["┌─ Alerts ".ljust(width, "─"), body, "└".ljust(width, "─")])
 
 
 def _files(files: Sequence[Path]) -> str:
@@ -154,8 +207,8 @@ def _files(files: Sequence[Path]) -> str:
     text = (
         f"{counted(len(files), 'file')} in {os.path.commonpath([f.parent for f in files]) or '.'}"
     )
-    report = next((f for f in files if f.suffix == ".html" and f.name != EXPLORER), None)
-    return f"{text}; the report is {report}" if report else text
+    reports = [str(f) for f in files if f.suffix == ".html" and f.name != EXPLORER]
+    return f"{text}; report: {first_few(reports)}" if reports else text
 
 
 def _wrapped(text: str, width: int, start: str = "") -> str:

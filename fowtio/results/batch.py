@@ -13,7 +13,7 @@ from fowtio.progress import prefixed
 from fowtio.report.document import EXPLORER, Document, Verbatim
 from fowtio.report.folder import write_document
 from fowtio.report.quantities import unique_labels
-from fowtio.report.table import Table, joined
+from fowtio.report.table import Table, joined, marked
 from fowtio.results.explorer.page import write_beside_report
 from fowtio.results.farm import run_farm
 from fowtio.results.report.farm import farm_document
@@ -108,7 +108,7 @@ def _farm_figures(document: Document) -> list[Table]:
 def _overview(documents: Mapping[str, Document], errors: Sequence[FowtioError]) -> Document:
     """Return alerts and files of each study, and the key figures of all in one table."""
     tables = [
-        (label, block)
+        (label, marked(block, document.alerts))
         for label, document in documents.items()
         for block in document.summary
         if isinstance(block, Table) and block.name == "summary"
@@ -116,7 +116,7 @@ def _overview(documents: Mapping[str, Document], errors: Sequence[FowtioError]) 
     folders = [str(document.data["folder"]) for document in documents.values() if document.files]
     return Document(
         parts=[
-            replace(d, title=f"{label}: {d.title}", summary=_farm_figures(d))
+            Document(title=f"{label}: {d.title}", alerts=d.alerts, summary=_farm_figures(d))
             for label, d in documents.items()
         ],
         summary=[joined("summary", "Key figures", "Study", tables)] if tables else [],
@@ -125,8 +125,8 @@ def _overview(documents: Mapping[str, Document], errors: Sequence[FowtioError]) 
             "studies": documents,
             "errors": [str(error) for error in errors],
             "alerts": [alert for document in documents.values() for alert in document.alerts],
-            "files": [file for document in documents.values() for file in document.files],
         },
+        files=[file for document in documents.values() for file in document.files],
         passed=all(document.passed for document in documents.values()),
         error=_combined(errors) if errors else None,
     )

@@ -118,7 +118,7 @@ class StudyResults(Results, Labelled):
 
     def _repr_html_(self) -> str:
         summary = [tables.summary(self.loads)] if self.loads else []
-        shown = [tables.natural_periods(self, brief=True), *summary]
+        shown = [tables.periods_by_point(self), *summary]
         return "\n".join([alerts_html(self.alerts), *(table._repr_html_() for table in shown)])
 
 

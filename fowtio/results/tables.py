@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Iterable, Sequence
 
 import numpy as np
 
@@ -21,10 +21,11 @@ from fowtio.report.quantities import (
     dof_label,
     tension_channels,
 )
-from fowtio.report.table import ROW, Column, Table, columns
+from fowtio.report.table import ROW, Column, Table, columns, damping_cell
 from fowtio.study.study_file import SETTINGS
-from model.conventions import dof_unit
+from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.force import ConstantMatrices
+from model.dynamics.modes import Modes
 from model.dynamics.settings import Settings
 from model.environment.sea import moments
 from model.loads.channels import ROTOR_CHANNELS
@@ -228,33 +229,54 @@ def _of_rotor(mode: str) -> bool:
     return mode in ROTOR_DOFS or mode.startswith(BLADE_MODES)
 
 
-def natural_periods(
-    assembly: OperatingPoints, *, brief: bool = False, without_memory: bool = False
+def periods_by_point(assembly: OperatingPoints) -> Table:
+    """Return the natural periods of platform and tower, with one row for each operating point."""
+    return _by_point(assembly, "Natural periods", "s", lambda m: map(_period, m.frequency))
+
+
+def damping_by_point(assembly: OperatingPoints) -> Table:
+    """Return the damping ratios of the modes of `periods_by_point`."""
+    title = "Damping ratios without drag"
+    return _by_point(assembly, title, "%", lambda m: map(damping_cell, m.damping_ratio))
+
+
+def _by_point(
+    assembly: OperatingPoints, title: str, unit: str, cells: Callable[[Modes], Iterable]
 ) -> Table:
+    values = {p: dict(zip(p.modes.names, cells(p.modes), strict=True)) for p in assembly.points}
+    main = (*PLATFORM_DOFS, *TOWER_MODES[::2])
+    names = [name for name in main if any(name in row for row in values.values())]
+    return Table(
+        name=slug(title),
+        title=title,
+        columns=columns("Operating point", *(f"{dof_label(name)} [{unit}]" for name in names)),
+        rows=tuple((assembly.label(p), *map(row.get, names)) for p, row in values.items()),
+    )
+
+
+def natural_periods(assembly: OperatingPoints, *, without_memory: bool = False) -> Table:
     """Return the natural modes of every operating point.
 
-    `brief` omits those of the rotor. `without_memory` adds the periods with the infinite-frequency
-    added mass, which take as long to compute as the modes.
+    `without_memory` adds the periods with the infinite-frequency added mass, which take as long to
+    compute as the modes.
     """
     headings = "Operating point | Mode | Period [s] | Frequency [Hz] | Damping without drag [%]"
     if without_memory:
         headings += " | Period with infinite-frequency added mass [s]"
     closed = any(ROTOR_SIGNALS[0] in point.system.dofs for point in assembly.points)
-    omitted = brief and any(_of_rotor(name) for p in assembly.points for name in p.modes.names)
     rows = [
         (
             assembly.label(point),
             dof_label(name),
             _period(frequency),
             float(frequency) / (2 * np.pi),
-            100 * float(point.modes.damping_ratio[k]),
+            damping_cell(point.modes.damping_ratio[k]),
             *([_period(point.modes.frequency_infinite[k])] if without_memory else []),
         )
         for point in assembly.points
         for k, (name, frequency) in enumerate(
             zip(point.modes.names, point.modes.frequency, strict=True)
         )
-        if not (omitted and (_of_rotor(name) or name in TOWER_MODES[1::2]))
     ]
     return Table(
         name="natural_periods",
@@ -266,11 +288,6 @@ def natural_periods(
         + (
             " In operation, periods and damping include the controller in closed loop."
             if closed
-            else ""
-        )
-        + (
-            " The report and fowtio modes also list the rotor and second tower modes."
-            if omitted
             else ""
         ),
     )
@@ -319,8 +336,8 @@ def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     rows = []
     for item in loads:
         modes = item.point.modes_with_drag(item.response)
-        ratios = dict(zip(modes.names, 100 * modes.damping_ratio, strict=True))
-        rows.append((item.case.name, *(float(ratios[n]) if n in ratios else None for n in names)))
+        ratios = dict(zip(modes.names, map(damping_cell, modes.damping_ratio), strict=True))
+        rows.append((item.case.name, *map(ratios.get, names)))
     return Table(
         name="damping_with_drag",
         title="Damping ratios with drag",
@@ -489,6 +506,7 @@ def statistics_table(item: LoadCaseResult) -> Table:
     return Table(
         name=f"statistics_{slug(item.case.name)}",
         title=f"Statistics, {item.case.name}",
+        case=item.case.name,
         columns=columns(
             "Channel",
             "Quantity",

@@ -398,7 +398,8 @@ def tower_document(report: TowerReport) -> Document:
             tables=[frequencies],
             command=f"fowtio modes {report.path.name} --tower -o results",
         ),
-        summary=[frequencies, head, *polynomials, Bullets("Notes", report.notes)],
+        summary=[frequencies, head, *polynomials],
+        notes=report.notes,
         sections=[
             Section("Mode shapes", [Figures(["tower_modes"]), *polynomials]),
             Section("Mass of rotor and nacelle", [head]),

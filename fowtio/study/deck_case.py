@@ -28,15 +28,15 @@ def deck_load_case(
     try:
         wind = deck.wind if deck.aerodynamics else HubWind()
     except FormatError as error:
-        text = f"The deck's wind (WindType) cannot be read, so the air is calm: {error}"
-        return _case(deck, sea, HubWind()), [_alert(text)]
+        text = f"The deck's wind (WindType) cannot be read, so the air is calm: {error}."
+        return _case(deck, sea, HubWind()), [_alert(text, effect=1.0)]
     case = _case(deck, sea, wind)
     if case.wind_speed and case.parked is None and not can_operate(case.operation):
         text = (
             f"The deck's wind of {wind.speed:.3g} m/s (WindType, HWindSpeed) is omitted. "
             "Operation needs a supported controller, a RotorTable in the study, or linearisations."
         )
-        return _case(deck, sea, HubWind()), [_alert(text)]
+        return _case(deck, sea, HubWind()), [_alert(text, effect=1.0)]
     return case, [_alert(text) for text in _differences(deck, wind)]
 
 
@@ -84,6 +84,8 @@ def _differences(deck: Deck, wind: HubWind) -> Iterator[str]:
         )
 
 
-def _alert(message: str) -> Alert:
+def _alert(message: str, effect: float | None = None) -> Alert:
     remedy = "Check the deck, or give the load case in a study."
-    return Alert(severity=WARNING, code="deck_condition", message=message, remedy=remedy)
+    return Alert(
+        severity=WARNING, code="deck_condition", message=message, remedy=remedy, effect=effect
+    )

@@ -88,7 +88,12 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             command=repeat_command(study.assembly, "validate", "validation"),
         ),
         alerts=study.alerts,
-        summary=[*_summary(study, cases), *(f"{v.title}. {v.reason}" for v in verdicts[::-1])],
+        summary=[
+            tables.findings(cases),
+            tables.summary(cases),
+            *(f"{v.title}. {v.reason}" for v in verdicts[::-1]),
+        ],
+        details=list(_details(study)),
         sections=_sections(study, cases),
         drawings=lambda: drawings(study.comparisons, study.decays),
         sheets=_sheets(study, cases, inputs),
@@ -106,7 +111,7 @@ def _validation_first(study: StudyValidation) -> list[Validation]:
     return sorted(study.comparisons, key=lambda c: c.reference.use == CALIBRATION)
 
 
-def _summary(study: StudyValidation, cases: Sequence[Case]) -> Iterator[Block]:
+def _details(study: StudyValidation) -> Iterator[Block]:
     for comparison in _validation_first(study):
         yield from comparison.tables
     if names := ", ".join(dict.fromkeys(n for c in study.comparisons for n in c.unmatched)):
@@ -115,8 +120,6 @@ def _summary(study: StudyValidation, cases: Sequence[Case]) -> Iterator[Block]:
             " assign them, if the model has that output or degree of freedom."
         )
     yield tables.decay_table(study.decays)
-    yield tables.findings(cases)
-    yield tables.summary(cases)
 
 
 def _lead(study: StudyValidation) -> str:

@@ -315,7 +315,7 @@ def main() -> int:
     if options.figure:
         draw_accuracy(errors, options.figure)
     document = accuracy_document(errors, options.tolerance / 100)
-    print_document(document)
+    print_document(document, details=True)
     return 0 if document.passed else 3
 
 

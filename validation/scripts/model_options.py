@@ -227,7 +227,7 @@ def main(path: str) -> None:
         tower += compare_tower_loads(assembly, comparison)
         if comparison.kind == WAVES and not drag:
             drag = compare_drag_models(assembly, reference)
-    print_document(Document(summary=[_drag_table(drag), _tower_table(tower)]))
+    print_document(Document(summary=[_drag_table(drag), _tower_table(tower)]), details=True)
 
 
 if __name__ == "__main__":

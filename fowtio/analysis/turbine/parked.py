@@ -21,6 +21,7 @@ _NO_WIND_LOADS = Alert(
     code="wind",
     message="The parked turbine has no wind loads, because the model has no AeroDyn data.",
     remedy="Name a Deck with AeroDyn's files for load cases with a parked rotor in wind.",
+    effect=1.0,
 )
 
 

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import ERROR, WARNING, Alert, by_severity
+from fowtio.alerts import INFO, Alert, by_severity
 from fowtio.design.optimisation import tables
 from fowtio.design.optimisation.archive import failed_constraints
 from fowtio.design.optimisation.evaluate import needed_cases
@@ -63,7 +62,8 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
             cards=_cards(result),
         ),
         alerts=_alerts(result, findings),
-        summary=[searches, optima, *load_cases, shown["Cost"][0]],
+        summary=[searches, optima],
+        details=[*load_cases, shown["Cost"][0]],
         sections=_sections(result, findings, shown),
         sheets=list(shown.items()),
         drawings=lambda: _drawings(result, findings),
@@ -87,18 +87,14 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
             shown.analysed,
             needed_cases(result.study, result.stages[name].archive.names),
         )
-        kinds = defaultdict(list)
         for alert in all_alerts(design.model, design.analyse(cases)):
-            if alert.severity in (ERROR, WARNING):
-                kinds[alert.severity, alert.code].append(alert)
-        for first, *others in kinds.values():
-            more = f" Further alerts of this kind: {len(others)}." if others else ""
-            remedy = first.remedy
+            remedy = alert.remedy
             if "FreqFile" in remedy and design.settings.frequencies:
                 remedy = "If these channels matter, extend or refine the bands of NFrequencies."
-            alerts.append(
-                replace(first, message=f"Stage {name}: {first.message}{more}", remedy=remedy)
-            )
+            if alert.severity != INFO:
+                alerts.append(
+                    replace(alert, message=f"Stage {name}: {alert.message}", remedy=remedy)
+                )
     return by_severity(alerts)
 
 

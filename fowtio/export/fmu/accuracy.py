@@ -20,7 +20,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert
+from fowtio.alerts import WARNING, Alert, severity_of
 from fowtio.export.fmu.inside import (
     NOISE_TOP,
     emphasis,
@@ -126,7 +126,8 @@ def accuracy_alerts(errors: list[ChannelError]) -> Iterator[Alert]:
         if names := sorted((n for n in parts if parts[n] > TOLERANCE), key=lambda n: -parts[n]):
             listed = ", ".join(f"{name} {100 * parts[name]:.0f} %" for name in names[:_LISTED])
             yield Alert(
-                severity=WARNING,
+                severity=severity_of(parts[names[0]]),
+                effect=parts[names[0]],
                 code="fmu_omission",
                 message=f"The FMU and its check omit {what}. In fowtio run, this part exceeds "
                 f"{100 * TOLERANCE:g} % of σ or the DEL in {len(names)} channels: {listed}.",

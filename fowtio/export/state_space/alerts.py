@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING, Alert
+from fowtio.alerts import INFO, WARNING, Alert, severity_of
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.export.state_space.check import AROUND_UNDAMPED, TOLERANCE, UNDAMPED, ResponseCheck
 from fowtio.export.state_space.fit import separation
@@ -105,7 +105,7 @@ def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> 
         names = sorted(changes, key=lambda name: -abs(changes[name]))[:_LISTED]
         listed = ", ".join(f"{name} {100 * changes[name]:+.1f} %" for name in names)
         text += f" The standard deviations that differ most from the load case are {listed}."
-        severity = WARNING if abs(changes[names[0]]) > TOLERANCE else INFO
+        severity = severity_of(abs(changes[names[0]]))
     remedy = "Take design loads from fowtio run."
     yield Alert(severity=severity, code="state_space_omission", message=text, remedy=remedy)
 

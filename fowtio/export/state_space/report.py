@@ -7,10 +7,9 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import notes_of
 from fowtio.export.state_space.check import TOLERANCE, ResponseCheck
 from fowtio.export.state_space.model import LinearModel, variables
-from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Rows, Section
+from fowtio.report.document import Block, Cover, Document, Figures, Rows, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Column, Table, columns
 from fowtio.results.charts import Curves, transfer_chart
@@ -39,11 +38,7 @@ def state_space_document(model: LinearModel, study: Path) -> Document:
         ("time advance of the waves", f"{model.time_advance:g} s"),
         ("largest error", f"{100 * check.largest:.1f} % (tolerance {100 * TOLERANCE:g} %)"),
     ]
-    overview: list[Block] = [
-        Rows("Size and accuracy", facts),
-        _error_table(check),
-        Bullets("Notes", notes_of(model.alerts)),
-    ]
+    overview: list[Block] = [Rows("Size and accuracy", facts), _error_table(check)]
     signals = [
         _signal_table("Inputs", model.inputs, model.input_units, model.u0),
         _signal_table("Outputs", model.outputs, model.output_units, model.y0),

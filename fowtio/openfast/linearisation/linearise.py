@@ -11,7 +11,7 @@ from typing import Any
 import numpy as np
 
 from fowtio import __version__
-from fowtio.alerts import WARNING, Alert
+from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model, steady_case
 from fowtio.analysis.model import Model
@@ -363,7 +363,7 @@ def _alerts(
     }
     if stale := sorted(n for n, old in stored.items() if any(old.get(k) != key[k] for k in shared)):
         yield Alert(
-            severity=WARNING,
+            severity=INFO,
             code="stale_linearisation",
             message=f"{folder} also holds {', '.join(stale)}, made with another deck or options.",
             remedy="They are not used here. Linearise these wind speeds again, or delete them.",

@@ -96,7 +96,8 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
             lead=_MBC_LEAD,
             inputs=files,
         ),
-        summary=[table, *diagram.tables(max_frequency)[:2], Bullets("Notes", notes)],
+        summary=[table, *diagram.tables(max_frequency)[:2]],
+        notes=notes,
         sections=[
             campbell_section(diagram, max_frequency),
             Section("Operating points", [table], fold=modes),

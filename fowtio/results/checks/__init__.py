@@ -154,13 +154,10 @@ def all_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ..
 
 def _merged(alerts: Iterable[Alert]) -> list[Alert]:
     """Return alerts of one text as one, with all its load cases."""
-    out: dict[tuple, list[str]] = {}
-    for a in alerts:
-        out.setdefault((a.severity, a.code, a.message, a.remedy), []).extend(a.states)
-    return [
-        Alert(severity=s, code=c, message=m, remedy=r, states=tuple(dict.fromkeys(cases)))
-        for (s, c, m, r), cases in out.items()
-    ]
+    out: dict[Alert, list[str]] = {}
+    for alert in alerts:
+        out.setdefault(replace(alert, states=()), []).extend(alert.states)
+    return [replace(alert, states=tuple(dict.fromkeys(cases))) for alert, cases in out.items()]
 
 
 def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:

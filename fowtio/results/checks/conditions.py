@@ -47,7 +47,7 @@ def _constants(model: Model) -> Iterator[Finding]:
 def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
     """Expected extremes need many waves; sea states are stationary for hours."""
     if settings.tolerance > 0.05:
-        yield f"DragTol is {settings.tolerance:g}: the drag is not converged."
+        yield settings.tolerance, f"DragTol is {settings.tolerance:g}: the drag is not converged."
     shortest = min((200 / point.system.hydro.frequency_scale for point in points), default=0.0)
     if not min(shortest, 300) <= settings.duration <= 1e6:
         yield f"Expected extremes are those of {settings.duration:g} s."
@@ -239,10 +239,11 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
         error = excitation_error(hydro, sea.heading, spectrum * motion * np.gradient(hydro.omega))
         if gap > 44.9 or (error.max() > 0.05 and sea.spreading is None):
             yield (
+                WARNING if gap > 44.9 else error.max(),
                 f"The excitation for {np.degrees(sea.heading):g}° in {case.name!r} is interpolated"
                 f" between headings {gap:.0f}° apart. The estimated error is"
                 f" {100 * error.max():.0f} % in {PLATFORM_DOFS[error.argmax()]!r};"
-                " it can be larger."
+                " it can be larger.",
             )
 
 
@@ -279,10 +280,14 @@ def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
     for sea in case.seas:
         if sea.kind == "still" or model.drift.covers(sea.heading):
             continue
-        yield (
-            f"There are no second-order wave forces for {np.degrees(sea.heading):g}° in"
-            f" {case.name!r}: those of the nearest heading are rotated."
-        )
+        # The force is taken to change by at most its own size over a quarter of a turn.
+        turn = np.abs(np.angle(np.exp(1j * (model.drift.heading - sea.heading)))).min()
+        if turn > np.radians(1):
+            yield (
+                turn / (np.pi / 2),
+                f"There are no second-order wave forces for {np.degrees(sea.heading):.3g}° in"
+                f" {case.name!r}: those of the nearest heading are rotated.",
+            )
 
 
 @check("case", "wind", WARNING, "Check WindSpeed and Turbulence of the load case.")

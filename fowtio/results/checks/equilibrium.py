@@ -20,11 +20,16 @@ from model.turbine.control.response import THRUST
 from model.turbine.structure.kinematics import ROTOR_DOFS
 
 GROSS_IMBALANCE = 0.05  # of the buoyancy; the turbine is 4 to 15 % of a floater's weight
+_LARGE_IMBALANCE = 0.03  # most of a turbine may be missing; tendons lose a tenth of their tension
 
 
 @check("point", "balance", WARNING, "Check whether a mass is missing or counted twice.")
 def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Weight and moorings against the buoyancy at rest; 1 % is within what ballast adjusts."""
+    """Weight and moorings against the buoyancy at rest; 1 % is within what ballast adjusts.
+
+    The effect of a small imbalance is the change of the draft, for which the hydrodynamic
+    coefficients do not hold.
+    """
     system, hydro = point.system, point.system.hydro
     if "heave" not in system.dofs or "heave" in system.constrained or not hydro.volume:
         return
@@ -38,13 +43,17 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     fraction = loads[:, 0, heave].sum() / (hydro.density * hydro.gravity * hydro.volume)
     tendons = stiffness[0, heave, heave] > 2 * np.asarray(hydro.hydrostatic_stiffness)[2, 2]
     allowance = 3 if tendons else 1  # tendons take up an imbalance with little motion
-    if abs(fraction) > 0.01 * allowance:
-        direction = "rises" if fraction > 0 else "sinks"
-        yield (
-            ERROR if abs(fraction) > GROSS_IMBALANCE * allowance else WARNING,
-            f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.0f} %,"
-            f" so the floater {direction}.",
-        )
+    if abs(fraction) <= 0.01 * allowance:
+        return
+    rise = loads[:, 0, heave].sum() / stiffness[0, heave, heave]
+    text = (
+        f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.1f} %, so"
+        f" the floater {'rises' if fraction > 0 else 'sinks'} by {abs(rise):.2g} m."
+    )
+    if abs(fraction) > _LARGE_IMBALANCE:
+        yield ERROR if abs(fraction) > GROSS_IMBALANCE * allowance else WARNING, text
+    else:
+        yield abs(rise) / draft(model), text
 
 
 @check("point", "offset", WARNING, "Check masses, moorings and thrust; the model is linear.")
@@ -120,7 +129,7 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     modes = point.modes
     for name, period in model.source.study.published:
         if name not in modes.names:
-            yield f"The published natural period in {name} matches no mode of the model."
+            yield INFO, f"The published natural period in {name} matches no mode of the model."
             continue
         k = modes.names.index(name)
         ours = 2 * np.pi / modes.frequency[k]
@@ -132,24 +141,30 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
 
 @check(
-    "point", "damping", WARNING, "Drag adds damping: each load case is checked again with its own."
+    "point",
+    "damping",
+    WARNING,
+    "Only drag limits this motion. If it is large, check the controller's gains and floating"
+    " feedback, and the damping of the hull.",
 )
 def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Drag can make up for a small negative damping; each load case is checked again."""
+    """Drag can make up for a small negative damping; each load case is checked again.
+
+    Near rated wind speed, usual controllers drive the surge, which drag holds in any sea: the
+    scorecard agrees with OpenFAST there. A pitch motion that they drive is a fault of their tuning.
+    """
     where = point.label.lower()
     modes = point.modes
     for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
         if ratio < -0.001 and not is_rotor_mode(name):
-            severity = ERROR if ratio < -0.1 else WARNING if ratio < -0.03 else INFO
-            text = f"{dof_label(name)} has a damping of {100 * ratio:.1f} % without drag"
-            cause = "the mode is unstable"
+            severity = ERROR if ratio < -0.1 else WARNING if ratio < -0.01 else INFO
+            cause = f"{dof_label(name)} is unstable"
             if name == "roll" and point.wind_speed > 0:
-                cause = "the thrust, which rotates with the platform, destabilises it"
-            elif _thrust_drives(
-                point, omega
-            ):  # usual near rated wind, where drag holds the floater
-                severity, cause = INFO, "the controller destabilises it"
-            yield severity, f"{text}: {cause} ({where})."
+                cause = "The thrust, which rotates with the platform, destabilises roll"
+            elif _thrust_drives(point, omega):
+                cause = f"The controller destabilises {dof_label(name).lower()}"
+                severity = WARNING if ratio < -0.01 and name not in ("surge", "sway") else INFO
+            yield severity, f"{cause}: its damping is {100 * ratio:.1f} % without drag ({where})."
         elif ratio > 0.6 and name in PLATFORM_DOFS and (name != "yaw" or point.wind_speed == 0):
             # a large rotor in wind damps the yaw of a slender hull as much
             text = f"{dof_label(name)} has a damping of {100 * ratio:.0f} % without drag ({where})."

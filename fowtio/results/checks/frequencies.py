@@ -25,7 +25,7 @@ from model.system.undamped import SEA_STATE
 
 _WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
 _SEA_STATE = 10_800.0  # s, duration at full scale
-_SENSITIVE = 0.15  # change of σ; half of it for parked and idling rotors, whose blades can stall
+_SENSITIVE = 0.15  # change of σ; it counts twice for parked and idling rotors, whose blades stall
 _HIGHEST = 1000.0  # Hz, above the modes of any basin model
 _EXTEND = "Set FreqMin and FreqMax to DEFAULT, or extend FreqFile."
 
@@ -41,7 +41,7 @@ def _frequency_range(settings: Settings) -> tuple[float, float]:
 def _resonances_in_range(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
     low, high = _frequency_range(settings)
     if _HIGHEST < high < np.inf:
-        yield f"The frequency grid extends to {high:.3g} Hz, far beyond any response."
+        yield INFO, f"The frequency grid extends to {high:.3g} Hz, far beyond any response."
     outside = {
         name: f"{name} ({omega / 2 / np.pi:.3g} Hz)"
         for point in points
@@ -67,9 +67,10 @@ def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     fraction = np.nan_to_num(omitted / (omitted + moments(spectra, omega, 0)))
     if fraction.max() > ALERT_TOLERANCE:
         yield (
+            fraction.max(),  # the DEL changes by more than σ, which changes by half of this
             f"An estimated {100 * fraction.max():.0f} % of the variance of "
             f"{outputs.names[fraction.argmax()]} in {item.case.name!r} lies outside the frequency "
-            f"range of {omega[0] / 2 / np.pi:.3g} to {omega[-1] / 2 / np.pi:.3g} Hz."
+            f"range of {omega[0] / 2 / np.pi:.3g} to {omega[-1] / 2 / np.pi:.3g} Hz.",
         )
 
 
@@ -116,9 +117,10 @@ def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     fraction = np.where(narrow, resonant / moments(spectra, omega, 0), 0.0)
     if fraction[k := fraction.argmax()] > 0.1:
         yield (
+            fraction[k],
             f"An almost undamped resonance at {centre[k] / 2 / np.pi:.3g} Hz causes "
             f"{100 * fraction[k]:.0f} % of the variance of {outputs.names[k]} in "
-            f"{item.case.name!r}. It builds up for longer than a sea state lasts."
+            f"{item.case.name!r}. It builds up for longer than a sea state lasts.",
         )
 
 
@@ -132,10 +134,12 @@ def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     duration = SEA_STATE / model.hydro.frequency_scale
     for dof in damping.dofs:
         spectrum = spectra[outputs.names.index(MOTION_CHANNELS[dof][0])]
-        if np.pi / duration * spectrum.max() > ALERT_TOLERANCE * moments(spectrum, omega, 0):
+        share = np.pi / duration * spectrum.max() / moments(spectrum, omega, 0)
+        if share > ALERT_TOLERANCE:
             yield (
+                share,
                 f"The {dof} resonance is undamped in {item.case.name!r}, so its variance grows with"
-                f" time. The result is the mean over the first {duration / 3600:.2g} h."
+                f" time. The result is the mean over the first {duration / 3600:.2g} h.",
             )
 
 
@@ -156,11 +160,13 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
         change = 1 - np.sqrt(1 - part / variance * DAMPING_MARGIN / (ratios + DAMPING_MARGIN))
         found.append((change[k := change.argmax()], outputs.names[k], natural, ratios[k]))
     change, name, natural, ratio = max(found, default=(0.0, "", 0.0, 0.0))
-    if change > _SENSITIVE / (2 if item.point.system.linear_turbine.stalls else 1):
+    effect = 2 * change if item.point.system.linear_turbine.stalls else change
+    if effect > _SENSITIVE:
         yield (
+            effect,
             f"The resonance at {natural / 2 / np.pi:.3g} Hz has a damping of {100 * ratio:.2g} % "
             f"of critical in {item.case.name!r}. Another {100 * DAMPING_MARGIN:g} % would reduce σ "
-            f"of {name} by {100 * change:.0f} %, and the damping is not known more accurately."
+            f"of {name} by {100 * change:.0f} %, and the damping is not known more accurately.",
         )
 
 
@@ -169,9 +175,10 @@ def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A channel that rarely leaves a limit of the controller has few events in the records."""
     if item.rotor is not None and (error := item.rotor.std_error.max()) > ALERT_TOLERANCE / 2:
         yield (
+            error,
             f"The standard deviation of {ROTOR_CHANNELS[item.rotor.std_error.argmax()]} in "
             f"{item.case.name!r} has a standard error of {100 * error:.2g} % with "
-            f"{len(item.rotor.signals.probability)} wind records."
+            f"{len(item.rotor.signals.probability)} wind records.",
         )
 
 
@@ -197,7 +204,7 @@ def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Findi
             outside = 1 - _variance(model, sea, low, high) / total
             if outside > limit:
                 yield (
-                    ERROR if outside > 0.9 else WARNING,
+                    ERROR if outside > 0.9 else outside,
                     f"{100 * outside:.0f} % of the energy of the sea of {case.name!r} lies "
                     f"outside the {name} ({low:.3g} to {high:.3g} rad/s).",
                 )
@@ -211,6 +218,7 @@ def _resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         fraction = wave_spectrum(sea, grid) @ integration_weights(grid) / exact
         if sea.kind in ("jonswap", "pierson_moskowitz") and abs(fraction - 1) > 0.05:
             yield (
+                abs(fraction - 1),
                 f"The grid has too few frequencies for the sea of {case.name!r}: "
-                f"{100 * fraction:.0f} % of its energy."
+                f"{100 * fraction:.0f} % of its energy.",
             )

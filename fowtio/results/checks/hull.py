@@ -124,11 +124,15 @@ def _added_mass(model: Model) -> Iterator[Finding]:
     infinite = infinite_added_mass(hydro)
     if (minimum := minimum_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:
         yield (
+            -minimum,
             f"The added mass is negative at some frequencies, by up to {-100 * minimum:.0f} % of"
-            " its largest value; usual causes are irregular frequencies and moonpools."
+            " its largest value; usual causes are irregular frequencies and moonpools.",
         )
     if (difference := asymmetry(hydro.added_mass)) > 0.05:
-        yield f"The added mass is not symmetric: values differ by {100 * difference:.0f} %."
+        yield (
+            difference,
+            f"The added mass is not symmetric: values differ by {100 * difference:.0f} %.",
+        )
     if hydro.volume and hydro.volume > 0:
         ratio = np.diag(infinite)[:3] / (hydro.density * hydro.volume)
         if not (0.01 < ratio.max() < 10):  # spars 0.9, barges 3, heave plates 1.3
@@ -145,14 +149,14 @@ def _radiation_damping(model: Model) -> Iterator[Finding]:
             yield "The data have no radiation damping."
         return
     if (minimum := minimum_eigenvalue(damping)) < -0.03:
-        severity = ERROR if minimum < -0.3 else WARNING
         yield (
-            severity,
+            ERROR if minimum < -0.3 else -minimum,
             "The radiation damping is negative at some frequencies, by up to "
             f"{-100 * minimum:.0f} % of its largest value.",
         )
     if (difference := asymmetry(damping)) > 0.05:
-        yield f"The radiation damping is not symmetric: values differ by {100 * difference:.0f} %."
+        text = f"The radiation damping is not symmetric: values differ by {100 * difference:.0f} %."
+        yield difference, text
 
 
 @check(
@@ -171,8 +175,9 @@ def _haskind(model: Model) -> Iterator[Finding]:
     if bad:
         worst = max(bad, key=lambda k: abs(np.log(max(ratio[k], 1e-9))))
         yield (
+            abs(np.sqrt(ratio[worst]) - 1),  # of the excitation
             f"The excitation implies {ratio[worst]:.3g} times the radiation damping of the data in "
-            f"{PLATFORM_DOFS[worst]} (Haskind's relation)."
+            f"{PLATFORM_DOFS[worst]} (Haskind's relation).",
         )
 
 
@@ -193,9 +198,10 @@ def _causality(model: Model) -> Iterator[Finding]:
     if bad:
         worst = max(bad, key=lambda k: fraction[k])
         yield (
+            found.spread[worst, worst] / abs(mean[worst, worst]),  # of the added mass
             f"Added mass and radiation damping in {PLATFORM_DOFS[worst]} are inconsistent:"
             f" {100 * fraction[worst]:.0f} % of the variation of the added mass disagrees with the"
-            " damping (Kramers-Kronig relation)."
+            " damping (Kramers-Kronig relation).",
         )
 
 

@@ -55,21 +55,29 @@ def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) 
 
     `cases` gives `Alert.states` for each part that is in use.
     """
-    warnings: dict[tuple[str, str, tuple[str, ...]], list[Entry]] = {}
+    warnings: dict[tuple[str, str, str, tuple[str, ...]], list[Entry]] = {}
     notes: dict[str, list[Entry]] = {}
     for entry in inputs:
         if entry.state in (USED, NO_EFFECT) or entry.alert or entry.part not in cases:
             continue
         if not entry.minor:
-            warnings.setdefault((entry.state, entry.effect, cases[entry.part]), []).append(entry)
+            key = entry.code, entry.state, entry.effect, cases[entry.part]
+            warnings.setdefault(key, []).append(entry)
         elif not entry.of:
             notes.setdefault(entry.module, []).append(entry)
-    for (state, effect, states), entries in warnings.items():
+    for (whole_part, state, effect, states), entries in warnings.items():
         code, start, remedy = _WARNINGS[state]
         message = f"{start}: {_listed([e for e in entries if not e.of])}. {effect}"
         if parameters := dict.fromkeys(entry.name for entry in entries if entry.of):
             message += f" Also ignored: {', '.join(parameters)}."
-        yield Alert(severity=WARNING, code=code, message=message, remedy=remedy, states=states)
+        yield Alert(
+            severity=WARNING,
+            code=whole_part or code,
+            message=message,
+            remedy=remedy,
+            states=states,
+            effect=1.0 if whole_part else None,
+        )
     for k, entries in enumerate(notes.values(), 1):
         message = f"Not modelled, with a small effect: {_listed(entries)}."
         remedy = "For the effects, see fowtio check --inputs." if k == len(notes) else ""

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import numpy as np
 
-from fowtio.alerts import WARNING
+from fowtio.alerts import INFO, WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
@@ -54,7 +54,8 @@ def _constants(model: Model) -> Iterator[Finding]:
         ("Gravity", mooring.gravity, model.gravity, "m/s²"),
     ):
         if abs(own - hull) > 0.01 * hull:
-            yield f"{name} is {own:g} {unit} for the moorings, but {hull:g} {unit} for the hull."
+            text = f"{name} is {own:g} {unit} for the moorings, but {hull:g} {unit} for the hull."
+            yield abs(own / hull - 1), text
 
 
 @check("input", "fairleads", WARNING, "Check the coordinates of the fairleads.")
@@ -91,8 +92,9 @@ def _asymmetric(model: Model) -> Iterator[Finding]:
     pull = float(np.hypot(*state.force[:2]))
     if pull > 0.03 * total:
         yield (
+            pull / total,
             f"The moorings exert a net horizontal force of {pull / 1000.0:.4g} kN on the"
-            f" undisplaced platform, {100 * pull / total:.0f} % of the horizontal line tensions."
+            f" undisplaced platform, {100 * pull / total:.0f} % of the horizontal line tensions.",
         )
     cables = power_cables(mooring)
     units = {"length": "m", "mass_per_length": "kg/m", "diameter": "m", "axial_stiffness": "N"}
@@ -101,8 +103,8 @@ def _asymmetric(model: Model) -> Iterator[Finding]:
         fairlead = np.isin(mooring.ends, mooring.points["vessel"]).any(axis=1) & ~cables
         values = np.asarray(values)[fairlead] if any(fairlead) else values
         if len(values) > 1 and values.max() > 1.005 * values.min() and pull > 0.003 * total:
-            words = name.replace("_", " ")
-            yield f"The lines differ in {words}: {values.min():.4g} to {values.max():.4g} {unit}."
+            span = f"{values.min():.4g} to {values.max():.4g} {unit}"
+            yield INFO, f"The lines differ in {name.replace('_', ' ')}: {span}."
 
 
 @check("input", "line_properties", WARNING, "Check mass, diameter, EA and length of the lines.")
@@ -199,8 +201,9 @@ def _light_lines(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     if len(lines := np.flatnonzero((omitted > 0.05) & ~power_cables(mooring))):
         names = ", ".join(str(mooring.line_names[k]) for k in lines)
         yield (
+            omitted[lines].max(),
             f"The current deflects line {names} sideways ({point.label.lower()}). Its drag acts to "
-            "first order only, so the mean tension is too low by more than 5 %."
+            "first order only, so the mean tension is too low by more than 5 %.",
         )
 
 
@@ -217,8 +220,9 @@ def _uneven_seabed(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     error = np.where((part > first) & (part < last), np.abs(height), -height).max(axis=1)
     for k in np.flatnonzero(error > 0.01 * mooring.depth):
         yield (
+            error[k] / mooring.depth,
             f"Line {mooring.line_names[k]} lies on a straight seabed between its ends, from which "
-            f"the bathymetry differs by {error[k]:.3g} m ({point.label.lower()})."
+            f"the bathymetry differs by {error[k]:.3g} m ({point.label.lower()}).",
         )
 
 
@@ -241,9 +245,7 @@ def _cables(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             yield f"{line} is expected to bend to a radius of {radius:.3g} m, below CableRadius."
 
 
-@check(
-    "input", "cable_limits", WARNING, "Give the cable an EI in a MoorDyn file, with dynamic lines."
-)
+@check("input", "cable_limits", INFO, "Give the cable an EI in a MoorDyn file, with dynamic lines.")
 def _unused_limits(model: Model) -> Iterator[Finding]:
     given = model.options.cable_tension or model.options.cable_radius
     if given and not (model.mooring and model.mooring.cables.any()):

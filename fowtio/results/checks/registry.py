@@ -12,10 +12,13 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import Alert
+from fowtio.alerts import Alert, severity_of
 
-Finding = str | tuple[str, str] | tuple[str, str, str]
-"""A sentence, or a severity and a sentence, or these and a remedy of its own."""
+Finding = str | tuple[str | float, str] | tuple[str | float, str, str]
+"""A sentence, or a rank and a sentence, or these and a remedy of its own.
+
+The rank is a severity, or the estimated `Alert.effect`, from which the severity follows.
+"""
 
 
 @dataclass(frozen=True)
@@ -69,14 +72,16 @@ def run_checks(
         with np.errstate(all="ignore"):
             for finding in known.find(*arguments):
                 parts = (known.severity, finding) if isinstance(finding, str) else finding
-                severity, text, remedy = (*parts, known.remedy)[:3]
+                rank, text, remedy = (*parts, known.remedy)[:3]
+                effect = None if isinstance(rank, str) else float(rank)
                 out.append(
                     Alert(
-                        severity=severity,
+                        severity=str(rank) if effect is None else severity_of(effect),
                         code=known.code,
                         message=text,
                         remedy=remedy,
                         states=tuple(cases),
+                        effect=effect,
                     )
                 )
     return out

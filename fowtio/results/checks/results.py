@@ -33,6 +33,7 @@ pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not 
 """
 SLACK_REMEDY = "Slack lines cause snap loads. Simulate the load case in the time domain."
 _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
+_STIFFENING_EFFECT = 0.035  # per unit of that ratio above 1, scaled from 7 % at a ratio of 3
 _CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to drag surely reaches
 
 
@@ -273,7 +274,8 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
         low, high = sorted(stiffness @ axis @ axis)
         if high > _STIFFENING * low:
             yield (
+                _STIFFENING_EFFECT * (high / low - 1),
                 f"Within one standard deviation of the offset in {item.case.name!r}, {std:.1f} m, "
                 f"the mooring stiffness grows from {low / 1e3:.0f} to {high / 1e3:.0f} kN/m: "
-                "offset and tensions are less certain than in other load cases."
+                "offset and tensions may be too large.",
             )

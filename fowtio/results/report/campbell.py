@@ -22,7 +22,7 @@ from fowtio.report.chart import Axis, Chart, Curve, Marker, Panel, Plot
 from fowtio.report.document import Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import dof_label
-from fowtio.report.table import Table, columns
+from fowtio.report.table import Table, columns, damping_cell
 from fowtio.study.building.model import build
 from fowtio.study.study_file import Study, load
 from model.describe import brief_repr, quantity
@@ -90,17 +90,17 @@ class Campbell:
                 title=title,
                 columns=columns("Mode", *(f"{point} [{unit}]" for point in points)),
                 rows=tuple(
-                    (dof_label(name), *(None if np.isnan(v) else float(v) for v in values[k]))
+                    (dof_label(name), *(None if np.isnan(v) else cell(v) for v in values[k]))
                     for name, k in shown.items()
                 ),
                 note="A dash marks a mode that does not oscillate or was not found."
                 if has_gaps
                 else "",
             )
-            for title, unit, values in (
-                ("Natural frequency", "Hz", self.frequency_hz),
-                ("Damping ratio", "%", 100 * self.damping_ratio),
-                ("MAC with the previous operating point", "-:.2f", self.mac),
+            for title, unit, cell, values in (
+                ("Natural frequency", "Hz", float, self.frequency_hz),
+                ("Damping ratio", "%", damping_cell, self.damping_ratio),
+                ("MAC with the previous operating point", "-:.2f", float, self.mac),
             )
         ]
 

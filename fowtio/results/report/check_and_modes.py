@@ -54,13 +54,15 @@ def modes_document(assembly: OperatingPoints) -> Document:
         "operating_points": points,
         "notes": [note],
     }
-    summary = [
+    periods = [
         tables.natural_periods(assembly, without_memory=True),
         tables.published_periods(assembly),
     ]
     diagram, path = assembly_campbell(assembly), study_path(assembly)
     return replace(
-        _model_document(assembly, "", summary, data | {"campbell": diagram}),
+        _model_document(assembly, data | {"campbell": diagram}),
+        summary=[tables.periods_by_point(assembly), tables.damping_by_point(assembly)],
+        details=periods,
         name="modes",
         title=origin(assembly.model)["title"],
         cover=Cover(
@@ -70,8 +72,8 @@ def modes_document(assembly: OperatingPoints) -> Document:
             " damping excludes viscous drag, which depends on the sea state.",
             inputs=input_files(assembly.model),
         ),
-        sections=[campbell_section(diagram), Section("Natural periods", summary)],
-        sheets=[("Campbell", diagram.tables()), ("Natural periods", summary)],
+        sections=[campbell_section(diagram), Section("Natural periods", periods)],
+        sheets=[("Campbell", diagram.tables()), ("Natural periods", periods)],
         drawings=lambda: [campbell_drawing(diagram)],
     )
 
@@ -99,6 +101,7 @@ def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
         "operating_points": [_contributions(p) for p in assembly.points],
     }
     summary: list[Block] = [model_contents(assembly), tables.conditions(assembly)]
+    details: list[Block] = []
     entries = applied_account(assembly.model, assembly.cases)
     distinct = {(entry.state, entry.module, entry.name) for entry in entries}
     data["input_counts"] = counts = dict(
@@ -112,10 +115,9 @@ def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
         data["inputs"] = [entry._asdict() for entry in entries]
         summary += _input_lists(entries)
     for point in () if inputs else assembly.points:
-        summary += [tables.subtracted_parts(assembly, point), tables.contributions(assembly, point)]
-    return _model_document(
-        assembly, f"{study_path(assembly)}: {origin(assembly.model)['title']}", summary, data
-    )
+        details += [tables.subtracted_parts(assembly, point), tables.contributions(assembly, point)]
+    title = f"{study_path(assembly)}: {origin(assembly.model)['title']}"
+    return replace(_model_document(assembly, data), title=title, summary=summary, details=details)
 
 
 def _input_lists(entries: Sequence[Entry]) -> Iterator[Bullets]:
@@ -138,14 +140,10 @@ def _input_lists(entries: Sequence[Entry]) -> Iterator[Bullets]:
         yield Bullets(f"{title} [line]", items)
 
 
-def _model_document(
-    assembly: OperatingPoints, title: str, summary: Sequence[Block], data: dict
-) -> Document:
+def _model_document(assembly: OperatingPoints, data: dict) -> Document:
     alerts = assembly_alerts(assembly)
     return Document(
-        title=title,
         alerts=alerts,
-        summary=[*summary, Bullets("Notes", notes_of(alerts))],
         data=data | {"notes": [*notes_of(alerts), *data.get("notes", ())]},
         passed=not has_errors(alerts),
         ignores_quiet=True,
@@ -184,7 +182,6 @@ def model_contents(assembly: OperatingPoints) -> Rows:
             "degrees of freedom",
             ", ".join(dict.fromkeys(d for p in assembly.points for d in p.system.dofs)),
         ),
-        ("load cases", ", ".join(s.name for s in assembly.cases)),
     ]
     if consistency := consistency_text(hydro):
         rows.insert(3, ("radiation", consistency))

@@ -14,7 +14,7 @@ from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint
 from fowtio.atomic import slug
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
 from fowtio.report.quantities import del_note, display_unit, dof_label
-from fowtio.report.table import Table, columns, joined
+from fowtio.report.table import Table, columns, damping_cell, joined
 from fowtio.results import tables
 from fowtio.results.farm import FarmResults, assemble_farm
 from fowtio.results.inputs import input_files
@@ -44,12 +44,12 @@ def farm_document(results: FarmResults, name: str) -> Document:
     layout, periods, offsets = _layout(results), _periods(results), _offsets(results)
     anchors = _anchors(results)
     summary = [_key_figures(results), *map(_tensions, loads)] if loads else []
-    model: list[Block] = [layout, periods, offsets]
     lines = counted(len(farm.mooring.line_names) if farm.mooring else 0, "line")
     return Document(
         title=source.study.title,
         alerts=results.alerts,
-        summary=[*model, *summary, Bullets("Notes", notes_of(results.alerts))],
+        summary=[layout, *(summary[:1] or [periods])],
+        details=[periods if loads else None, offsets, *summary[1:]],
         data=_data(results),
         passed=not has_errors(results.alerts),
         ignores_quiet=not loads,
@@ -171,7 +171,7 @@ def _largest(shape: dict[str, complex]) -> str:
 
 def _mode_cells(modes: Modes, k: int) -> tuple[float, float, float]:
     hertz = float(modes.frequency[k]) / (2 * np.pi)
-    return 1 / hertz, hertz, 100 * float(modes.damping_ratio[k])
+    return 1 / hertz, hertz, damping_cell(modes.damping_ratio[k])
 
 
 _MODE_COLUMNS = "Period [s] | Frequency [Hz] | Damping without drag [%]"

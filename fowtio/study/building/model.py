@@ -55,6 +55,9 @@ from model.turbine.structure.contributions import additional_contribution
 from model.turbine.structure.dampers import Damper
 from model.turbine.structure.tower import TOWER_MODES
 
+_SLOW_FORCES = "difference-frequency wave forces, which drive offset and slow drift"
+_FAST_FORCES = "sum-frequency wave forces, which excite tower modes and tendons"
+
 
 def build(study: Study) -> Model:
     """Read all files that a study names; see `fowtio.build` for the errors."""
@@ -298,10 +301,10 @@ def _with_second_order(
     if wanted == "members" and members is None:
         drift = None
         notes.append("no second-order wave forces: the members do not make up the hull")
-    for file, instead in ((missing, members), (no_sums, None)):
+    for file, instead, kind in ((missing, members, _SLOW_FORCES), (no_sums, None, _FAST_FORCES)):
         if file:
             how = "left out" if instead is None else "estimated from the members of the hull"
-            text = f"The deck's second-order wave forces are {how}: there is no {file}."
+            text = f"There is no {file}, so the {kind}, are {how}."
             remedy = "Add the file, or set WaveDrift to none."
             notes.append(
                 Alert(severity=WARNING, code="second_order_file", message=text, remedy=remedy)

@@ -63,11 +63,11 @@ def calibration_document(result: Calibration, path: Path) -> Document:
         summary=[
             lead,
             coefficients,
-            *changes,
             findings(result.fitted_cases),
             *(f"{v.title}. {v.reason}" for v in verdicts),
             *advice,
         ],
+        details=changes,
         closing=[Verbatim(f"Calibrated study: {path}")],
         sections=[
             Section("Calibration", [*advice, *changes, Bullets("Method of the fit", METHOD)]),

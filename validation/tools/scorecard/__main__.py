@@ -49,14 +49,14 @@ def score(
         for name, study in find_studies(folder).items():
             log.info(f"analysing {name}")
             cases += score_study(name, study)
-        print_document(write_document(scorecard_document(cases), out, images=accept))
+        print_document(write_document(scorecard_document(cases), out, images=accept), details=True)
     scores = all_scores(cases)
     if accept and baseline is not None:
         write_scores(scores, baseline)
         if bundled:
             publish(Path(), out, cases)
     elif expected is not None and (found := changes(expected, scores)):
-        print_document(Document(summary=[Bullets("Changes", found)]))
+        print_document(Document(summary=[Bullets("Changes", found)]), details=True)
         message = (
             f"{len(found)} scores differ from {baseline}. If that is intended, repeat the command "
             "with --accept (make scorecard ACCEPT=1) and commit the changed files."

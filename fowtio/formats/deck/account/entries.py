@@ -58,7 +58,7 @@ class Entry(NamedTuple):
         "not read" if the table says used but no reader took it.
     effect : str
         The reason or the likely effect.
-    part, minor, alert, of
+    part, minor, alert, of, code
         See `fowtio.formats.deck.account.rules`.
     """
 
@@ -73,6 +73,7 @@ class Entry(NamedTuple):
     minor: bool = False
     alert: str = ""
     of: tuple[str, ...] = ()
+    code: str = ""
 
     @property
     def setting(self) -> str:
@@ -112,7 +113,9 @@ def _parameter(entry: Entry, switches: Sequence[Entry]) -> Entry:
     for switch in switches:
         related = switch.path == entry.path or switch.module != entry.module
         if related and key(switch.name) in map(key, entry.of):
-            return entry._replace(effect=switch.effect, part=switch.part, minor=switch.minor)
+            return entry._replace(
+                effect=switch.effect, part=switch.part, minor=switch.minor, code=switch.code
+            )
     return entry._replace(state=NO_EFFECT, effect=_INACTIVE)
 
 
@@ -244,7 +247,7 @@ class _File:
         if rule.state == USED:
             return UNREAD, "It does not reach the results.", rule.part
         minor = self.holds(rule.minor, item, undecided=False)
-        return rule.state, rule.text, rule.part, minor, rule.alert, rule.of
+        return rule.state, rule.text, rule.part, minor, rule.alert, rule.of, rule.code
 
 
 @cache

@@ -16,6 +16,7 @@ neutral
     The value, or a list of values, that needs no model.
 minor
     True or a condition: the likely effect is below 5 %, and the alert is a note, not a warning.
+    This leaves a margin to the 10 % of a warning, because the effect depends on the deck.
 part
     A key of `PARTS`. There is no alert unless the analysis uses that part.
 of
@@ -26,6 +27,8 @@ optional
     True if the reader decides whether a used input is active, and takes it only then.
 alert
     The code of another check that reports the input.
+code
+    The code of the alert, if all loads of a part of the turbine are missing.
 opens
     The table for the file that the input names.
 
@@ -115,6 +118,7 @@ class Rule:
     also: bool = False
     optional: bool = False
     alert: str = ""
+    code: str = ""
     opens: str = ""
 
 

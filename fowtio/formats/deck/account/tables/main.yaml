@@ -40,6 +40,7 @@ rows:
   text: The wind of an external flow solver is missing.
 - not_modelled: CompAero
   when: x not in (0, 2)
+  code: no_aerodynamics
   part: aerodynamics
   text: AeroDyn 14, AeroDisk and external loads are not read. Without a rotor performance table,
     all aerodynamic loads are missing.
@@ -90,6 +91,7 @@ rows:
   opens: inflowwind
 - not_modelled: AeroFile
   when: CompAero == 2 and not exists
+  code: no_aerodynamics
   part: aerodynamics
   text: The file does not exist. Without a rotor performance table, all aerodynamic loads are missing.
 - used: AeroFile
@@ -98,6 +100,7 @@ rows:
   opens: aerodyn
 - not_modelled: ServoFile
   when: CompServo and not exists
+  code: no_controller
   text: The file does not exist, so the controller and any structural control are missing.
 - used: ServoFile
   when: CompServo

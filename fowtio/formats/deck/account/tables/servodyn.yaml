@@ -12,6 +12,7 @@ rows:
 # Pitch and torque control
 - not_modelled: PCMode VSContrl
   when: x in (3, 4) or (x == 5 and not has_controller)
+  code: no_controller
   part: aerodynamics
   text: The controller is neither a readable ROSCO file nor the NREL 5 MW baseline, or its rotor data
     are missing. Its effect on thrust and on surge and pitch damping is missing.
