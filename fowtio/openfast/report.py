@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
-from fowtio.alerts import WARNING, Alert
+from fowtio.alerts import WARNING, Alert, first_few
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.native import NativeLibrary
@@ -22,7 +22,7 @@ from fowtio.openfast.runs import (
     write_runs,
 )
 from fowtio.progress import log
-from fowtio.report.document import Block, Bullets, Cover, Document, Rows, Section, Verbatim
+from fowtio.report.document import Bullets, Cover, Document, Rows, Section, Verbatim
 from fowtio.report.table import Table, table_of
 from fowtio.study.study_file import Study
 from fowtio.validation.report import validation_document
@@ -112,13 +112,14 @@ def run_openfast(
 ) -> Document:
     """Write the input files, run them if there is a program, and compare the records.
 
-    `announce` receives the changes to the deck before OpenFAST starts. Without it, the native
-    libraries that OpenFAST will load are logged as warnings.
+    `announce` receives the native libraries that OpenFAST will load, before it starts. Without it,
+    they are logged as warnings.
     """
     study, runs = write_runs(study, folder, plan)
     summary = summarise(study, runs, folder)
     if announce is not None:
-        announce(Document(alerts=summary.alerts if program else (), summary=_listing(summary)))
+        libraries = Bullets("Native libraries that OpenFAST will load", _libraries(summary))
+        announce(Document(alerts=summary.alerts if program else (), summary=[libraries]))
     if program is None:
         lead = "OpenFAST was not run."
         if any(run.intensity for run in runs):
@@ -134,11 +135,10 @@ def run_openfast(
     return with_changes(_comparison_document(study), summary)
 
 
-def _listing(summary: InputSummary) -> list[Block]:
-    """Return the changes, one line per file, and the libraries."""
-    changes = summary.changes.items()
-    rows = [Rows(f"Changes to the deck: {scope}", list(changes_by_file(c))) for scope, c in changes]
-    return [*rows, Bullets("Native libraries that OpenFAST will load", _libraries(summary))]
+def _listing(summary: InputSummary) -> Iterator[Rows]:
+    """Yield the changes to the deck, one line per file."""
+    for scope, changes in summary.changes.items():
+        yield Rows(f"Changes to the deck: {scope}", list(changes_by_file(changes)))
 
 
 def with_changes(document: Document, summary: InputSummary) -> Document:
@@ -147,6 +147,7 @@ def with_changes(document: Document, summary: InputSummary) -> Document:
     return replace(
         document,
         alerts=[*summary.alerts, *document.alerts],
+        details=[*document.details, *_listing(summary)],
         sections=[*document.sections, _section(summary)],
         data={**document.data, "deck_changes": changes, "native_libraries": summary.libraries},
     )
@@ -192,7 +193,8 @@ def _input_document(study: Study, runs: Sequence[Run], folder: Path, lead: str) 
             commission=study.commission,
             lead=lead,
         ),
-        summary=[Verbatim("\n".join(map(str, [lead, *mains, *records])))],
+        summary=[lead, Verbatim(f"Input: {first_few(map(str, mains))}")],
+        details=[Verbatim("\n".join(map(str, [*mains, *records])))],
         data={"status": lead, "input": mains, "records": records, "references": references},
     )
 

@@ -398,7 +398,8 @@ def tower_document(report: TowerReport) -> Document:
             tables=[frequencies],
             command=f"fowtio modes {report.path.name} --tower -o results",
         ),
-        summary=[frequencies, head, *polynomials],
+        summary=[frequencies, *polynomials],
+        details=[head],
         notes=report.notes,
         sections=[
             Section("Mode shapes", [Figures(["tower_modes"]), *polynomials]),

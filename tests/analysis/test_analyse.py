@@ -86,7 +86,13 @@ def test_run_loads_and_python_agree(cli, study, results, tmp_path):
         for key in ("equivalent_range", "equivalent_range_standard_error") * (name == "rated"):
             assert design[key] == pytest.approx(row[key])
     serious = [
-        {(a["code"], name) for a in alerts for name in a["states"] if a["severity"] != "info"}
+        {
+            (a["code"], name)
+            for cause in alerts
+            for a in (cause, *cause["related"])
+            for name in a["states"]
+            if a["severity"] != "info"
+        }
         for alerts in (run["alerts"], loads["alerts"], plain(results.alerts))
     ]
     assert serious[0] == serious[1] == serious[2] >= {("overspeed", "rated"), ("air_gap", "storm")}

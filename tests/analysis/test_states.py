@@ -78,7 +78,7 @@ def test_extreme_turbulence(oc4_folder, tmp_path):
 
 
 def test_published_periods_stand_beside_the_models(cli, oc4_folder):
-    found = cli("modes", oc4_folder.parent / "mit_tlp" / "tlp.fowt")
+    found = cli("modes", oc4_folder.parent / "mit_tlp" / "tlp.fowt", "--details")
     assert found.code == 0
     table = found.out[found.out.index("Natural periods and published values") :]
     row = (

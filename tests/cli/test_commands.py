@@ -149,7 +149,7 @@ def test_modes_at_any_wind_speed(cli, oc4_folder):
 def test_modes_for_people(cli, oc4_folder):
     found = cli("modes", oc4_folder / "oc4.fowt")
     assert found.code == 0
-    for word in ("Surge", "Heave", "Tower fore-aft 1", "17.07", "11 m/s"):
+    for word in ("Surge", "Heave", "fore-aft", "Damping", "17.07", "11 m/s"):
         assert word in found.out
     assert found.err == ""
 
@@ -310,7 +310,7 @@ def test_check_changes_nothing(cli, trial):
 
 
 def test_check_says_who_contributes_what(cli, oc4_folder):
-    found = cli("check", oc4_folder / "oc4.fowt")
+    found = cli("check", oc4_folder / "oc4.fowt", "--details")
     assert found.code == 0
     for word in (
         "turbine on its tower",

@@ -68,9 +68,8 @@ def test_polynomials_go_back_into_a_tower_file(cli, tmp_path):
 
 
 def test_printed_and_written(cli, tmp_path, oc4_folder):
-    run = cli(
-        "modes", "--tower", oc4_folder / "input" / "oc4.fst", "-o", tmp_path / "out", "--images"
-    )
+    deck = oc4_folder / "input" / "oc4.fst"
+    run = cli("modes", "--tower", deck, "-o", tmp_path / "out", "--images", "--details")
     assert run.code == 0
     for text in (
         "fore-aft 1",

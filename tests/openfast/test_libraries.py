@@ -92,7 +92,7 @@ def test_the_external_controller_of_rosco_needs_the_option(deck, library):
 
 def test_a_missing_qtf_is_named_in_terminal_and_report(cli, deck, tmp_path):
     edit(deck / "HydroDyn.dat", SumQTF="12")
-    out = cli("openfast", deck / "oc4.fst", "--input-only", "-o", tmp_path / "out").out
+    out = cli("openfast", deck / "oc4.fst", "--input-only", "--details", "-o", tmp_path / "out").out
     report = (tmp_path / "out" / "openfast.html").read_text()
     assert "SumQTF 12 → 0" in out
     assert "lacks oc4.12s" in out

@@ -331,7 +331,7 @@ def test_every_design_of_a_small_space(grid_result, tmp_path, capsys):
     )
     # against every design of the space, though the stage itself never went downhill
     assert out["stages"]["search"]["ga_gap"] == pytest.approx(mine / least - 1, abs=1e-12)
-    print_document(optimisation_document(grid_result, findings))
+    print_document(optimisation_document(grid_result, findings), details=True)
     shown = capsys.readouterr().out
     titles = ("Stages", "Optima and reference design", "Cost by item")
     assert all(f"\n{title}\n" in shown for title in titles)

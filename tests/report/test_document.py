@@ -116,9 +116,9 @@ def test_the_first_page_has_one_of_several_similar_warnings():
     ]
     page = to_html(replace(DOCUMENT, alerts=alerts), {}, {})
     first, rest = unescape(page).split('<section id="summary">')[1].split("</section>", 1)
-    assert [a.message in first for a in alerts] == [True, True, False, False]
-    assert "similar alerts for 'c', 'd'" in first
-    assert [a.message in rest for a in alerts] == [False, False, True, True]
+    assert [a.message in first for a in alerts] == [False, True, False, True]
+    assert "similar alerts for 'a', 'c'" in first
+    assert [a.message in rest for a in alerts] == [True, False, True, False]
 
 
 def test_numbers_in_tables_are_typeset():

@@ -93,7 +93,7 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
                 remedy = "If these channels matter, extend or refine the bands of NFrequencies."
             if alert.severity != INFO:
                 alerts.append(
-                    replace(alert, message=f"Stage {name}: {alert.message}", remedy=remedy)
+                    replace(alert, message=f"Stage {name!r}: {alert.message}", remedy=remedy)
                 )
     return by_severity(alerts)
 

@@ -45,15 +45,15 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     allowance = 3 if tendons else 1  # tendons take up an imbalance with little motion
     if abs(fraction) <= 0.01 * allowance:
         return
-    rise = loads[:, 0, heave].sum() / stiffness[0, heave, heave]
     text = (
-        f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.1f} %, so"
-        f" the floater {'rises' if fraction > 0 else 'sinks'} by {abs(rise):.2g} m."
+        f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.0f} %,"
+        f" so the floater {'rises' if fraction > 0 else 'sinks'}"
     )
     if abs(fraction) > _LARGE_IMBALANCE:
-        yield ERROR if abs(fraction) > GROSS_IMBALANCE * allowance else WARNING, text
+        yield ERROR if abs(fraction) > GROSS_IMBALANCE * allowance else WARNING, f"{text}."
     else:
-        yield abs(rise) / draft(model), text
+        rise = abs(loads[:, 0, heave].sum() / stiffness[0, heave, heave])
+        yield rise / draft(model), f"{text} by {rise:.2g} m."
 
 
 @check("point", "offset", WARNING, "Check masses, moorings and thrust; the model is linear.")

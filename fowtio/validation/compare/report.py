@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import shlex
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 
 from fowtio.atomic import slug
 from fowtio.report.document import Bullets, Cover, Document, Figures, Section
@@ -173,14 +172,14 @@ def drawings(comparison: Comparison) -> Iterator[Drawing]:
 def comparison_document(comparison: Comparison, options: Sequence[str] = ()) -> Document:
     """Return a comparison made with some command-line options.
 
-    The terminal shows the natural periods and the main channels.
+    The terminal shows the natural periods and the main channels of the first load case.
     """
     sources = [source_table(comparison), period_table(comparison)]
     tables = {case.name: case_table(comparison, case) for case in comparison.states}
     paths = [source.path for source in comparison.sources]
     relative = [os.path.relpath(path, paths[0].parent) for path in paths]
     notes = [Bullets(source.label, source.notes) for source in comparison.sources]
-    *first, last = all_tables(comparison)
+    shown = all_tables(comparison)
     return Document(
         name="comparison",
         title=" – ".join(comparison.labels),
@@ -191,7 +190,8 @@ def comparison_document(comparison: Comparison, options: Sequence[str] = ()) -> 
             inputs=[p for p in paths if p.is_file()],
             command=shlex.join(["fowtio", "compare", *relative, *options]),
         ),
-        summary=[*(replace(table, note="") for table in first), last],
+        summary=shown[:3],
+        details=shown[3:],
         sections=[
             *(Section(f"Load case {n}", [table, Figures(group=n)]) for n, table in tables.items()),
             Section("Alerts and assumptions of the models", notes),

@@ -33,10 +33,12 @@ rows:
 - not_modelled: ExctnMod
   when: PotMod and Linearize and x == 0
   part: excitation
+  minor: true
   text: The deck is set up for linearisation, so the wave excitation is included nevertheless.
 - not_modelled: RdtnMod
   when: PotMod and Linearize and x == 0
   part: potential flow
+  minor: true
   text: The deck is set up for linearisation, so the radiation memory is included nevertheless.
 - not_modelled: ExctnMod RdtnMod
   when: (PotMod or HasWAMIT) and x == 2
