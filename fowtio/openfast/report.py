@@ -22,7 +22,7 @@ from fowtio.openfast.runs import (
     write_runs,
 )
 from fowtio.progress import log
-from fowtio.report.document import Bullets, Cover, Document, Rows, Section, Verbatim
+from fowtio.report.document import Bullets, Cover, Document, Section, Verbatim
 from fowtio.report.table import Table, table_of
 from fowtio.study.study_file import Study
 from fowtio.validation.report import validation_document
@@ -135,19 +135,12 @@ def run_openfast(
     return with_changes(_comparison_document(study), summary)
 
 
-def _listing(summary: InputSummary) -> Iterator[Rows]:
-    """Yield the changes to the deck, one line per file."""
-    for scope, changes in summary.changes.items():
-        yield Rows(f"Changes to the deck: {scope}", list(changes_by_file(changes)))
-
-
 def with_changes(document: Document, summary: InputSummary) -> Document:
     """Return a document with the changes to the deck in its report and its data."""
     changes = [{"scope": s, **asdict(c)} for s, found in summary.changes.items() for c in found]
     return replace(
         document,
         alerts=[*summary.alerts, *document.alerts],
-        details=[*document.details, *_listing(summary)],
         sections=[*document.sections, _section(summary)],
         data={**document.data, "deck_changes": changes, "native_libraries": summary.libraries},
     )
@@ -193,26 +186,13 @@ def _input_document(study: Study, runs: Sequence[Run], folder: Path, lead: str) 
             commission=study.commission,
             lead=lead,
         ),
-        summary=[lead, Verbatim(f"Input: {first_few(map(str, mains))}")],
-        details=[Verbatim("\n".join(map(str, [*mains, *records])))],
+        summary=[lead, Verbatim(first_few(map(str, [*mains, *records])))],
         data={"status": lead, "input": mains, "records": records, "references": references},
     )
 
 
 def _libraries(summary: InputSummary) -> list[str]:
     return [str(library) for library in summary.libraries] or ["none"]
-
-
-def changes_by_file(changes: Sequence[DeckChange]) -> Iterator[tuple[str, str]]:
-    """Yield the kind of change and the text for each file, changed values first."""
-    for kind, text in {
-        "changed": lambda c: None not in (c.old, c.new) and f"{c.name} {c.old} → {c.new}",
-        "removed": lambda c: c.new is None and f"{c.name} {c.old}",
-        "added": lambda c: c.old is None and f"{c.name} {c.new}",
-    }.items():
-        for file in dict.fromkeys(c.file for c in changes):
-            if texts := [line for c in changes if c.file == file and (line := text(c))]:
-                yield kind, f"{file}: {'; '.join(texts)}"
 
 
 def _table(title: str, changes: Sequence[DeckChange]) -> Table:

@@ -159,9 +159,7 @@ class Document:
         What the terminal shows before and after the line about the files. It shortens their tables
         to fit one screen, and omits the notes below the tables.
     details : sequence of Block
-        What `--details` adds after the summary.
-    notes : sequence of str
-        Remarks that `--details` lists after the notes among the alerts.
+        What `--details` adds after the summary; by default the content of the `sections`.
     parts : sequence of Document
         Documents that the terminal shows first, such as one per study.
     data : mapping
@@ -191,7 +189,6 @@ class Document:
     alerts: Sequence[Alert] = ()
     summary: Sequence[Block] = ()
     details: Sequence[Block] = ()
-    notes: Sequence[str] = ()
     closing: Sequence[Block] = ()
     parts: Sequence[Document] = ()
     data: Mapping[str, Any] = field(default_factory=dict)

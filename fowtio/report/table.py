@@ -12,7 +12,7 @@ from html import escape
 from itertools import zip_longest
 from typing import Any
 
-from fowtio.alerts import ATTENTION, INFO, SIGNS, Alert, concerning
+from fowtio.alerts import ATTENTION, SIGNS, Alert, concerning
 
 MARK = SIGNS[ATTENTION]  # of doubtful numbers
 ROW = "unit of the row"  # of a column whose units are in the column "Unit"
@@ -278,12 +278,11 @@ def marked(table: Table, alerts: Sequence[Alert]) -> Table:
     channel. Otherwise it is that of the load case in the column "Load case".
     """
     names = [column.name for column in table.columns]
-    serious = [alert for alert in alerts if alert.severity != INFO]
     rows = []
     for row in table.rows:
         cells = dict(zip(names, row, strict=True))
         case = cells.get("Load case", table.case)
-        relevant = concerning(serious, [case]) if case else ()
+        relevant = concerning(alerts, [case]) if case else ()
         if channel := cells.get("Channel"):
             relevant = tuple(a for a in relevant if channel in re.findall(r"[\w\[\]]+", a.message))
         subject = channel or cells.get("Load case")

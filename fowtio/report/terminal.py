@@ -118,12 +118,14 @@ def to_text(document: Document, *, details: bool = False) -> str:
 def _text(document: Document, width: int, limit: int | None, *, is_part: bool = False) -> str:
     """Return a document with at most `limit` alerts and rows of each table; None gives details."""
     blocks = []
-    for block in [*document.summary, *(() if limit else document.details)]:
+    reported = (block for section in document.sections for block in section.content)
+    further = [block for block in document.details or reported if block not in document.summary]
+    for block in [*document.summary, *(() if limit else further)]:
         if isinstance(block, Table):
             blocks.append(_table(marked(block, document.alerts), width, limit))
         else:
             blocks.append(_block(block, width))
-    notes = list(dict.fromkeys([*notes_of(document.alerts), *document.notes]))
+    notes = notes_of(dict.fromkeys(document.alerts))
     texts = [
         _wrapped(document.title, width),
         _alert_box(document, width, limit),
@@ -131,14 +133,14 @@ def _text(document: Document, width: int, limit: int | None, *, is_part: bool = 
         *blocks,
         "" if limit else _block(Bullets("Notes", notes), width),
     ]
-    footer = []
-    if any(MARK in text for text in blocks) and limit:
-        footer.append(f"{MARK} marks doubtful results.")
-    if limit and (notes or document.details or document.parts):
-        what = f"{counted(len(notes), 'note')} and " if notes else ""
-        footer.append(f"--details prints {what}the full results.")
-    if not is_part:
-        texts.append(f"{_wrapped(' '.join(footer), width)}\n{_files(document.files)}".strip())
+    footer = [_files(document.files)]
+    if limit and not is_part:
+        legend = f"{MARK} marks doubtful results. " if any(MARK in text for text in blocks) else ""
+        count = f" and {counted(len(notes), 'note')}" if notes else ""
+        if notes or further or document.parts:
+            legend += f"--details prints the full results{count}."
+        footer.insert(0, _wrapped(legend, width))
+    texts.append("\n".join(filter(None, footer)))
     texts += [_block(block, width) for block in document.closing]
     return "\n\n".join(filter(None, texts))
 

@@ -399,8 +399,6 @@ def tower_document(report: TowerReport) -> Document:
             command=f"fowtio modes {report.path.name} --tower -o results",
         ),
         summary=[frequencies, *polynomials],
-        details=[head],
-        notes=report.notes,
         sections=[
             Section("Mode shapes", [Figures(["tower_modes"]), *polynomials]),
             Section("Mass of rotor and nacelle", [head]),

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from textwrap import shorten
 
 import numpy as np
 
@@ -93,7 +92,6 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             tables.summary(cases),
             *(f"{v.title}. {v.reason}" for v in verdicts[::-1]),
         ],
-        details=list(_details(study)),
         sections=_sections(study, cases),
         drawings=lambda: drawings(study.comparisons, study.decays),
         sheets=_sheets(study, cases, inputs),
@@ -109,17 +107,6 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
 
 def _validation_first(study: StudyValidation) -> list[Validation]:
     return sorted(study.comparisons, key=lambda c: c.reference.use == CALIBRATION)
-
-
-def _details(study: StudyValidation) -> Iterator[Block]:
-    for comparison in _validation_first(study):
-        yield from comparison.tables
-    if names := ", ".join(dict.fromkeys(n for c in study.comparisons for n in c.unmatched)):
-        yield (
-            f"Channels of the files that are not compared: {shorten(names, 300)}. Table NChan can"
-            " assign them, if the model has that output or degree of freedom."
-        )
-    yield tables.decay_table(study.decays)
 
 
 def _lead(study: StudyValidation) -> str:

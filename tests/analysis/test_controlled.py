@@ -169,12 +169,15 @@ def test_tower_has_drag_in_operation_where_aerodyn_asks_for_it(operating, record
 
 def test_surge_that_the_controller_drives_is_no_fault_of_the_study(oc4_folder):
     """Near rated wind speed thrust falls as the wind rises; drag in the states holds the
-    floater.
+    floater. The pitch, whose damping is -7 % there, is a warning.
     """
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"), speeds=[11.5])
     alerts = [a for a in assembly_alerts(model) if a.code == "damping" and "11.5" in a.message]
-    assert {alert.severity for alert in alerts} == {"info"}
-    assert all("the controller destabilises it" in alert.message for alert in alerts)
+    causes = {alert.message.partition(":")[0]: alert.severity for alert in alerts}
+    assert causes == {
+        "The controller destabilises surge": "info",
+        "The controller destabilises pitch": "warning",
+    }
 
 
 def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder, monkeypatch):

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -94,7 +95,7 @@ def test_a_missing_qtf_is_named_in_terminal_and_report(cli, deck, tmp_path):
     edit(deck / "HydroDyn.dat", SumQTF="12")
     out = cli("openfast", deck / "oc4.fst", "--input-only", "--details", "-o", tmp_path / "out").out
     report = (tmp_path / "out" / "openfast.html").read_text()
-    assert "SumQTF 12 → 0" in out
+    assert re.search(r"SumQTF +12 +0\n", out)
     assert "lacks oc4.12s" in out
     assert "lacks oc4.12s" in report
     assert ">SumQTF<" in report

@@ -10,7 +10,7 @@ from fowtio.atomic import copy_path
 from fowtio.design.floater.from_hull import NewStudy
 from fowtio.design.floater.turbine import TURBINES
 from fowtio.errors import FowtioError
-from fowtio.report.document import Document, Rows, Verbatim
+from fowtio.report.document import Bullets, Document, Rows, Verbatim
 from fowtio.resources import template_folder
 from model.sizing.cost import total_cost
 
@@ -42,7 +42,7 @@ def new_document(new: NewStudy) -> Document:
     return Document(
         title=f"{TURBINES[new.turbine.name][1]} on {new.hull.title}, {new.hull.bem['depth']:g} m",
         summary=[rows, Rows("Cost at the default prices", cost_rows)],
-        notes=new.notes,
+        details=[Bullets("Notes", new.notes)],
         closing=[Verbatim(f"{new.study}\nnext: fowtio run {new.study}")],
         data={
             "study": new.study,

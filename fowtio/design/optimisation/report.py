@@ -52,7 +52,7 @@ _UNITS = {
 def optimisation_document(result: OptimisationResult, findings: Findings) -> Document:
     """Return the searches, optima and cost of an optimisation."""
     shown = _report_tables(result, findings)
-    optima, searches, *load_cases = shown["Optima"]
+    optima, searches, *_ = shown["Optima"]
     return Document(
         name="optimisation",
         title=result.study.title,
@@ -63,7 +63,6 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
         ),
         alerts=_alerts(result, findings),
         summary=[searches, optima],
-        details=[*load_cases, shown["Cost"][0]],
         sections=_sections(result, findings, shown),
         sheets=list(shown.items()),
         drawings=lambda: _drawings(result, findings),

@@ -13,8 +13,8 @@ from fowtio.formats.matlab import write_mat
 from fowtio.openfast.linearisation.linearise import Linearisations, LinearisedPoint
 from fowtio.openfast.linearisation.mbc import AveragedPoint, MbcResult
 from fowtio.openfast.linearisation.trim import RPM
-from fowtio.openfast.report import InputSummary, changes_by_file, with_changes
-from fowtio.report.document import Bullets, Cover, Document, Rows, Section, Verbatim
+from fowtio.openfast.report import InputSummary, with_changes
+from fowtio.report.document import Bullets, Cover, Document, Section, Verbatim
 from fowtio.report.quantities import dof_label
 from fowtio.report.table import Table, table_of
 from fowtio.results.report.campbell import campbell_drawing, campbell_section
@@ -44,14 +44,13 @@ _LINEARISE_LIMITS = (
 def linearise_document(made: Linearisations, source: Path) -> Document:
     """Return the operating points and the changes to the deck; it fails with any trim."""
     table, folder = _trim_table(made.points), made.points[0].deck.parents[1]
-    shared = [row for row in changes_by_file(made.changes["all runs"]) if row[0] == "changed"]
     steps = [f"Campbell diagram: fowtio mbc {folder}"]
     steps += [f"Study with these files: fowtio run {made.study}"] if made.study else []
     document = Document(
         name="linearise",
         title=f"Linearisations of {source.name}",
         cover=Cover(kind="OpenFAST linearisation", origin=source.name, tables=[table]),
-        summary=[Rows("Changes in all runs (the report lists every change)", shared), table],
+        summary=[table],
         closing=[Verbatim("\n".join(steps))],
         sections=[Section("Assumptions and limits", [Bullets("", _LINEARISE_LIMITS)])],
         data={"operating_points": made.points, "study": made.study},
@@ -97,7 +96,6 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
             inputs=files,
         ),
         summary=[table, *diagram.tables(max_frequency)[:2]],
-        notes=notes,
         sections=[
             campbell_section(diagram, max_frequency),
             Section("Operating points", [table], fold=modes),

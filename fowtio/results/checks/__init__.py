@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from weakref import WeakKeyDictionary
 
-from fowtio.alerts import INFO, Alert, by_severity, require_plausible
+from fowtio.alerts import INFO, Alert, by_severity, first_few, require_plausible
 from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
@@ -192,20 +192,17 @@ def second_order_sources(model: Model) -> Iterator[str]:
 
 
 def _folded(notes: Sequence[Alert]) -> list[Alert]:
-    """Return notes `source: text` with equal texts as one that names the first source."""
+    """Return notes `source: text` with equal texts as one that names the first sources."""
     sources: dict[Alert, list[str]] = {}
     for alert in notes:
         source, colon, text = alert.message.partition(": ")
         sources.setdefault(replace(alert, message=text if colon else source), []).append(
             source if colon else ""
         )
-    out = []
-    for alert, (first, *more) in sources.items():
-        others = f" and {len(more)} more" if more else ""
-        out.append(
-            replace(alert, message=f"{first}{others}: {alert.message}" if first else alert.message)
-        )
-    return out
+    return [
+        replace(alert, message=f"{first_few(names)}: {alert.message}") if names[0] else alert
+        for alert, names in sources.items()
+    ]
 
 
 def note(code: str, text: str) -> Alert:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from fowtio.alerts import INFO, WARNING, Alert
+from fowtio.alerts import INFO, WARNING, Alert, first_few
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.analysis.turbine.controlled import ControlledTurbine
@@ -95,7 +95,7 @@ def _listed(entries: Sequence[Entry]) -> str:
     ]
     others = list(dict.fromkeys(e.path.name for e in entries if e.path not in shown))
     if others:
-        texts.append(f"also in {', '.join(others) if len(others) < 4 else f'{len(others)} files'}")
+        texts.append(f"also in {first_few(others)}")
     return "; ".join(texts)
 
 

@@ -16,7 +16,7 @@ from fowtio.results.checks.hull import basin_scale, cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.environment.sea import moments
-from model.loads.channels import channel_transfer
+from model.loads.channels import MOTION_CHANNELS, channel_transfer
 from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
 from model.loads.fatigue import stress_moments
 from model.loads.resultants import HEEL, OFFSET
@@ -158,9 +158,9 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     ringing = []
     for name, w, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
         light = -DAMPING_MARGIN < ratio <= 0.02  # a lower damping is reported as unstable
-        if (channel := _MOTIONS.get(name)) not in item.statistics.names or not light:
+        if name not in PLATFORM_DOFS or not light:
             continue
-        k = item.statistics.names.index(channel)
+        k = item.statistics.index(MOTION_CHANNELS[name][0])
         near = np.where(np.abs(np.log(omega / w)) < 0.2, item.spectra[:, k], 0)
         seen = item.statistics.std[k] > (
             0.5 * basin_scale(model) if name in PLATFORM_DOFS[:3] else np.radians(1)
@@ -172,16 +172,6 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             f"There is no drag, and an almost undamped resonance dominates {', '.join(ringing)} in"
             f" {item.case.name!r}."
         )
-
-
-_MOTIONS = {
-    "surge": "PtfmSurge",
-    "sway": "PtfmSway",
-    "heave": "PtfmHeave",
-    "roll": "PtfmRoll",
-    "pitch": "PtfmPitch",
-    "yaw": "PtfmYaw",
-}
 
 
 @check(

@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import counted, has_errors, notes_of
+from fowtio.alerts import counted, first_few, has_errors, notes_of
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
 from fowtio.formats.deck.account.entries import UNKNOWN, UNREAD, Entry
 from fowtio.formats.deck.account.rules import NO_EFFECT, NOT_MODELLED, USED
@@ -62,7 +62,6 @@ def modes_document(assembly: OperatingPoints) -> Document:
     return replace(
         _model_document(assembly, data | {"campbell": diagram}),
         summary=[tables.periods_by_point(assembly), tables.damping_by_point(assembly)],
-        details=periods,
         name="modes",
         title=origin(assembly.model)["title"],
         cover=Cover(
@@ -135,9 +134,8 @@ def _input_lists(entries: Sequence[Entry]) -> Iterator[Bullets]:
             for state, effect in sorted(groups, key=lambda group: order.index(group[0]))
         ]
         alike.setdefault(tuple(texts), []).append(path.name)
-    for items, (first, *others) in alike.items():
-        title = f"{first} and {len(others)} more" if others else first
-        yield Bullets(f"{title} [line]", items)
+    for items, names in alike.items():
+        yield Bullets(f"{first_few(names)} [line]", items)
 
 
 def _model_document(assembly: OperatingPoints, data: dict) -> Document:
@@ -193,9 +191,8 @@ def model_contents(assembly: OperatingPoints) -> Rows:
 def _members(members: Any) -> str:
     """Return the properties of the members outside the potential flow."""
     mass, names = np.diag(added_mass_of(members)) / 1e3, members.names
-    shown = names if len(names) <= 12 else (*names[:3], "...", names[-1])
     return (
-        f"{len(names)} (PropPot False: {', '.join(shown)}); volume {members.volume:.1f} m³, "
+        f"{len(names)} (PropPot False: {first_few(names)}); volume {members.volume:.1f} m³, "
         f"C33 {members.stiffness[2, 2] / 1e3:.1f} kN/m, A11 {mass[0]:.0f} t, A22 {mass[1]:.0f} t, "
         f"A33 {mass[2]:.0f} t, included in the hydrostatics and added mass"
     )

@@ -49,7 +49,6 @@ def farm_document(results: FarmResults, name: str) -> Document:
         title=source.study.title,
         alerts=results.alerts,
         summary=[layout, *(summary[:1] or [periods])],
-        details=[periods if loads else None, offsets, *summary[1:]],
         data=_data(results),
         passed=not has_errors(results.alerts),
         ignores_quiet=not loads,

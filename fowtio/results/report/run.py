@@ -111,12 +111,6 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             *([tables.summary(loads), tables.main_loads(loads)] if loads else []),
             cable_table(loads),
         ],
-        details=[
-            tables.damping_by_point(results),
-            tables.published_periods(results),
-            tables.mean_offsets(results),
-            tables.rotor_operation(loads),
-        ],
         data=_data(results),
         passed=not has_errors(results.alerts),
     )

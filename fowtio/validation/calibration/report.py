@@ -67,7 +67,6 @@ def calibration_document(result: Calibration, path: Path) -> Document:
             *(f"{v.title}. {v.reason}" for v in verdicts),
             *advice,
         ],
-        details=changes,
         closing=[Verbatim(f"Calibrated study: {path}")],
         sections=[
             Section("Calibration", [*advice, *changes, Bullets("Method of the fit", METHOD)]),

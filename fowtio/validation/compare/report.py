@@ -179,7 +179,6 @@ def comparison_document(comparison: Comparison, options: Sequence[str] = ()) -> 
     paths = [source.path for source in comparison.sources]
     relative = [os.path.relpath(path, paths[0].parent) for path in paths]
     notes = [Bullets(source.label, source.notes) for source in comparison.sources]
-    shown = all_tables(comparison)
     return Document(
         name="comparison",
         title=" – ".join(comparison.labels),
@@ -190,8 +189,7 @@ def comparison_document(comparison: Comparison, options: Sequence[str] = ()) -> 
             inputs=[p for p in paths if p.is_file()],
             command=shlex.join(["fowtio", "compare", *relative, *options]),
         ),
-        summary=shown[:3],
-        details=shown[3:],
+        summary=comparison.tables[:3],
         sections=[
             *(Section(f"Load case {n}", [table, Figures(group=n)]) for n, table in tables.items()),
             Section("Alerts and assumptions of the models", notes),
