@@ -198,7 +198,7 @@ def _causality(model: Model) -> Iterator[Finding]:
     if bad:
         worst = max(bad, key=lambda k: fraction[k])
         yield (
-            found.spread[worst, worst] / abs(mean[worst, worst]),  # of the added mass
+            (found.spread / np.hypot(mean, change))[worst, worst],  # of the added mass
             f"Added mass and radiation damping in {PLATFORM_DOFS[worst]} are inconsistent:"
             f" {100 * fraction[worst]:.0f} % of the variation of the added mass disagrees with the"
             " damping (Kramers-Kronig relation).",
