@@ -108,7 +108,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
         alerts=results.alerts,
         summary=[
             tables.periods_by_point(results),
-            *([tables.summary(loads), tables.main_loads(loads)] if loads else []),
+            tables.summary(loads) if loads else None,
             cable_table(loads),
         ],
         data=_data(results),
@@ -116,8 +116,10 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
     )
     if not loads:
         return document
+    sections = _sections(results)
     return replace(
         document,
+        details=[tables.main_loads(loads), *(b for section in sections for b in section.content)],
         cover=Cover(
             kind="Frequency-domain analysis of a floating wind turbine",
             origin=_source(names["study"], names["deck"]),
@@ -129,7 +131,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             inputs=input_files(results.model),
             command=repeat_command(results),
         ),
-        sections=_sections(results),
+        sections=sections,
         drawings=lambda: _drawings(results),
         sheets=workbook_sheets(results, loads, results.alerts, spectra=sheets),
         workbook="results",
