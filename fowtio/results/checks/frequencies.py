@@ -172,13 +172,17 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
 
 @check("loads", "sampling_error", INFO, "NRealisations sets the number of wind records.")
 def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """A channel that rarely leaves a limit of the controller has few events in the records."""
+    """A channel that rarely leaves a limit of the controller has few events in the records.
+
+    The σ of an almost constant channel, such as the torque above rated wind, is negligible.
+    """
     if item.rotor is not None and (error := item.rotor.std_error.max()) > ALERT_TOLERANCE / 2:
+        channel = ROTOR_CHANNELS[item.rotor.std_error.argmax()]
+        k = item.statistics.index(channel)
         yield (
-            error,
-            f"The standard deviation of {ROTOR_CHANNELS[item.rotor.std_error.argmax()]} in "
-            f"{item.case.name!r} has a standard error of {100 * error:.2g} % with "
-            f"{len(item.rotor.signals.probability)} wind records.",
+            error if item.statistics.std[k] > 0.02 * abs(item.statistics.mean[k]) else INFO,
+            f"The standard deviation of {channel} in {item.case.name!r} has a standard error of "
+            f"{100 * error:.2g} % with {len(item.rotor.signals.probability)} wind records.",
         )
 
 
