@@ -20,7 +20,7 @@ from model.turbine.control.response import THRUST
 from model.turbine.structure.kinematics import ROTOR_DOFS
 
 GROSS_IMBALANCE = 0.05  # of the buoyancy; the turbine is 4 to 15 % of a floater's weight
-_LARGE_IMBALANCE = 0.03  # most of a turbine may be missing; tendons lose a tenth of their tension
+_LARGE_IMBALANCE = 0.04  # the whole turbine may be missing
 
 
 @check("point", "balance", WARNING, "Check whether a mass is missing or counted twice.")
@@ -49,7 +49,7 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.0f} %,"
         f" so the floater {'rises' if fraction > 0 else 'sinks'}"
     )
-    if abs(fraction) > _LARGE_IMBALANCE:
+    if tendons or abs(fraction) > _LARGE_IMBALANCE:  # 3 % is a tenth of a usual pretension
         yield ERROR if abs(fraction) > GROSS_IMBALANCE * allowance else WARNING, f"{text}."
     else:
         rise = abs(loads[:, 0, heave].sum() / stiffness[0, heave, heave])
