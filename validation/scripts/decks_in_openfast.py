@@ -38,7 +38,8 @@ def run_deck(deck: Path, out: Path) -> tuple[bool, list[str]]:
     record = read_timeseries(result["records"][0])
     passed = record.time[-1] > DURATION - STEP and bool(np.isfinite(record.data).all())
     passed &= bool(np.abs(record.channel("PtfmHeave")).max() < MAX_HEAVE)
-    texts = " ".join(f"{alert['message']} {alert['remedy']}" for alert in result["alerts"])
+    alerts = [alert for cause in result["alerts"] for alert in (cause, *cause["related"])]
+    texts = " ".join(f"{alert['message']} {alert['remedy']}" for alert in alerts)
     return passed, [
         f"ran {record.time[-1]:.0f} s" if passed else "FAILED: incomplete or implausible record",
         "yes" if "Wind1VelX" in record.names else "no",
