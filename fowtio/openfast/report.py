@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
-from fowtio.alerts import WARNING, Alert
+from fowtio.alerts import WARNING, Alert, first_few
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.native import NativeLibrary
@@ -22,7 +22,7 @@ from fowtio.openfast.runs import (
     write_runs,
 )
 from fowtio.progress import log
-from fowtio.report.document import Block, Bullets, Cover, Document, Rows, Section, Verbatim
+from fowtio.report.document import Bullets, Cover, Document, Section, Verbatim
 from fowtio.report.table import Table, table_of
 from fowtio.study.study_file import Study
 from fowtio.validation.report import validation_document
@@ -112,13 +112,14 @@ def run_openfast(
 ) -> Document:
     """Write the input files, run them if there is a program, and compare the records.
 
-    `announce` receives the changes to the deck before OpenFAST starts. Without it, the native
-    libraries that OpenFAST will load are logged as warnings.
+    `announce` receives the native libraries that OpenFAST will load, before it starts. Without it,
+    they are logged as warnings.
     """
     study, runs = write_runs(study, folder, plan)
     summary = summarise(study, runs, folder)
     if announce is not None:
-        announce(Document(alerts=summary.alerts if program else (), summary=_listing(summary)))
+        libraries = Bullets("Native libraries that OpenFAST will load", _libraries(summary))
+        announce(Document(alerts=summary.alerts if program else (), summary=[libraries]))
     if program is None:
         lead = "OpenFAST was not run."
         if any(run.intensity for run in runs):
@@ -132,13 +133,6 @@ def run_openfast(
         lead = f"OpenFAST completed all runs of {runs[0].duration:g} s. {reason}"
         return with_changes(_input_document(study, runs, folder, lead), summary)
     return with_changes(_comparison_document(study), summary)
-
-
-def _listing(summary: InputSummary) -> list[Block]:
-    """Return the changes, one line per file, and the libraries."""
-    changes = summary.changes.items()
-    rows = [Rows(f"Changes to the deck: {scope}", list(changes_by_file(c))) for scope, c in changes]
-    return [*rows, Bullets("Native libraries that OpenFAST will load", _libraries(summary))]
 
 
 def with_changes(document: Document, summary: InputSummary) -> Document:
@@ -192,25 +186,13 @@ def _input_document(study: Study, runs: Sequence[Run], folder: Path, lead: str) 
             commission=study.commission,
             lead=lead,
         ),
-        summary=[Verbatim("\n".join(map(str, [lead, *mains, *records])))],
+        summary=[lead, Verbatim(first_few(map(str, [*mains, *records])))],
         data={"status": lead, "input": mains, "records": records, "references": references},
     )
 
 
 def _libraries(summary: InputSummary) -> list[str]:
     return [str(library) for library in summary.libraries] or ["none"]
-
-
-def changes_by_file(changes: Sequence[DeckChange]) -> Iterator[tuple[str, str]]:
-    """Yield the kind of change and the text for each file, changed values first."""
-    for kind, text in {
-        "changed": lambda c: None not in (c.old, c.new) and f"{c.name} {c.old} → {c.new}",
-        "removed": lambda c: c.new is None and f"{c.name} {c.old}",
-        "added": lambda c: c.old is None and f"{c.name} {c.new}",
-    }.items():
-        for file in dict.fromkeys(c.file for c in changes):
-            if texts := [line for c in changes if c.file == file and (line := text(c))]:
-                yield kind, f"{file}: {'; '.join(texts)}"
 
 
 def _table(title: str, changes: Sequence[DeckChange]) -> Table:

@@ -159,10 +159,10 @@ class Document:
     Attributes
     ----------
     summary, closing : sequence of Block
-        What the terminal shows before and after the line about the files. With the alerts, they
-        should fit on one screen.
+        What the terminal shows before and after the line about the files. It shortens their tables
+        to fit one screen, and omits the notes below the tables.
     details : sequence of Block
-        What `--details` adds after the summary.
+        What `--details` adds after the summary; by default the content of the `sections`.
     parts : sequence of Document
         Documents that the terminal shows first, such as one per study.
     data : mapping

@@ -2,14 +2,22 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING, Alert, counted, notes_of, similar, without_values
+from fowtio.alerts import (
+    INFO,
+    WARNING,
+    Alert,
+    counted,
+    notes_of,
+    seriousness,
+    similar,
+    without_values,
+)
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.basis import listed_cases
 from fowtio.lifetime.fatigue.results import LifetimeLoads
@@ -104,7 +112,7 @@ def merged_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> It
         names = tuple(dict.fromkeys(name for alert in group for name in alert.states))
         concerned = [name for name in names if name in governing]
         shown = [a for a in group if set(a.states) & governing.keys()] or group
-        worst = max(shown, key=lambda a: _numbers(a.message))
+        worst = max(shown, key=seriousness)
         if not concerned:
             yield replace(worst, states=names)
         else:
@@ -115,9 +123,3 @@ def merged_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> It
                 f"{load_case_label(governing[example])}."
             )
             yield replace(worst, message=text, states=names)
-
-
-def _numbers(message: str) -> list[float]:
-    """Return the numbers of a message; the larger ones are the worse in most checks."""
-    plain = re.sub(r"'[^']*'", "", message).replace("−", "-")
-    return [float(text) for text in re.findall(r"-?\d+(?:\.\d+)?", plain)]

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from weakref import WeakKeyDictionary
 
-from fowtio.alerts import INFO, Alert, by_severity, require_plausible
+from fowtio.alerts import INFO, Alert, by_severity, first_few, require_plausible
 from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
@@ -154,13 +154,10 @@ def all_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ..
 
 def _merged(alerts: Iterable[Alert]) -> list[Alert]:
     """Return alerts of one text as one, with all its load cases."""
-    out: dict[tuple, list[str]] = {}
-    for a in alerts:
-        out.setdefault((a.severity, a.code, a.message, a.remedy), []).extend(a.states)
-    return [
-        Alert(severity=s, code=c, message=m, remedy=r, states=tuple(dict.fromkeys(cases)))
-        for (s, c, m, r), cases in out.items()
-    ]
+    out: dict[Alert, list[str]] = {}
+    for alert in alerts:
+        out.setdefault(replace(alert, states=()), []).extend(alert.states)
+    return [replace(alert, states=tuple(dict.fromkeys(cases))) for alert, cases in out.items()]
 
 
 def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
@@ -195,20 +192,17 @@ def second_order_sources(model: Model) -> Iterator[str]:
 
 
 def _folded(notes: Sequence[Alert]) -> list[Alert]:
-    """Return notes `source: text` with equal texts as one that names the first source."""
+    """Return notes `source: text` with equal texts as one that names the first sources."""
     sources: dict[Alert, list[str]] = {}
     for alert in notes:
         source, colon, text = alert.message.partition(": ")
         sources.setdefault(replace(alert, message=text if colon else source), []).append(
             source if colon else ""
         )
-    out = []
-    for alert, (first, *more) in sources.items():
-        others = f" and {len(more)} more" if more else ""
-        out.append(
-            replace(alert, message=f"{first}{others}: {alert.message}" if first else alert.message)
-        )
-    return out
+    return [
+        replace(alert, message=f"{first_few(names)}: {alert.message}") if names[0] else alert
+        for alert, names in sources.items()
+    ]
 
 
 def note(code: str, text: str) -> Alert:

@@ -16,7 +16,7 @@ from fowtio.results.checks.hull import basin_scale, cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.environment.sea import moments
-from model.loads.channels import channel_transfer
+from model.loads.channels import MOTION_CHANNELS, channel_transfer
 from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
 from model.loads.fatigue import stress_moments
 from model.loads.resultants import HEEL, OFFSET
@@ -33,6 +33,7 @@ pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not 
 """
 SLACK_REMEDY = "Slack lines cause snap loads. Simulate the load case in the time domain."
 _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
+_STIFFENING_EFFECT = 0.035  # per unit of that ratio above 1, scaled from 7 % at a ratio of 3
 _CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to drag surely reaches
 
 
@@ -157,9 +158,9 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     ringing = []
     for name, w, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
         light = -DAMPING_MARGIN < ratio <= 0.02  # a lower damping is reported as unstable
-        if (channel := _MOTIONS.get(name)) not in item.statistics.names or not light:
+        if name not in PLATFORM_DOFS or not light:
             continue
-        k = item.statistics.names.index(channel)
+        k = item.statistics.index(MOTION_CHANNELS[name][0])
         near = np.where(np.abs(np.log(omega / w)) < 0.2, item.spectra[:, k], 0)
         seen = item.statistics.std[k] > (
             0.5 * basin_scale(model) if name in PLATFORM_DOFS[:3] else np.radians(1)
@@ -171,16 +172,6 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             f"There is no drag, and an almost undamped resonance dominates {', '.join(ringing)} in"
             f" {item.case.name!r}."
         )
-
-
-_MOTIONS = {
-    "surge": "PtfmSurge",
-    "sway": "PtfmSway",
-    "heave": "PtfmHeave",
-    "roll": "PtfmRoll",
-    "pitch": "PtfmPitch",
-    "yaw": "PtfmYaw",
-}
 
 
 @check(
@@ -273,7 +264,8 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
         low, high = sorted(stiffness @ axis @ axis)
         if high > _STIFFENING * low:
             yield (
+                _STIFFENING_EFFECT * (high / low - 1),
                 f"Within one standard deviation of the offset in {item.case.name!r}, {std:.1f} m, "
                 f"the mooring stiffness grows from {low / 1e3:.0f} to {high / 1e3:.0f} kN/m: "
-                "offset and tensions are less certain than in other load cases."
+                "offset and tensions may be too large.",
             )

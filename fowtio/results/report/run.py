@@ -107,21 +107,19 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
         title=names["title"],
         alerts=results.alerts,
         summary=[
-            tables.natural_periods(results, brief=True),
-            tables.published_periods(results),
-            tables.mean_offsets(results),
-            *([tables.summary(loads), tables.main_loads(loads)] if loads else []),
-            tables.rotor_operation(loads) if loads else None,
+            tables.periods_by_point(results),
+            tables.summary(loads) if loads else None,
             cable_table(loads),
-            Bullets("Notes", notes_of(results.alerts)),
         ],
         data=_data(results),
         passed=not has_errors(results.alerts),
     )
     if not loads:
         return document
+    sections = _sections(results)
     return replace(
         document,
+        details=[tables.main_loads(loads), *(b for section in sections for b in section.content)],
         cover=Cover(
             kind="Frequency-domain analysis of a floating wind turbine",
             origin=_source(names["study"], names["deck"]),
@@ -133,7 +131,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             inputs=input_files(results.model),
             command=repeat_command(results),
         ),
-        sections=_sections(results),
+        sections=sections,
         drawings=lambda: _drawings(results),
         sheets=workbook_sheets(results, loads, results.alerts, spectra=sheets),
         workbook="results",

@@ -63,7 +63,6 @@ def calibration_document(result: Calibration, path: Path) -> Document:
         summary=[
             lead,
             coefficients,
-            *changes,
             findings(result.fitted_cases),
             *(f"{v.title}. {v.reason}" for v in verdicts),
             *advice,
