@@ -32,7 +32,7 @@ STEPS = round(HOUR / STEP)
 
 def openfast_hour(study: Path, case: str, duration: float, folder: Path) -> float:
     """Return the processor time [s] of OpenFAST's time loop per simulated hour."""
-    plan = Plan(states=[case], duration=duration, transient=0.0)
+    plan = Plan(cases=[case], duration=duration, transient=0.0)
     _, (run,) = write_runs(fowtio.load(study), folder, plan)
     main, times = folder / run.name / MAIN, []
     for end in (duration / 3, duration):
@@ -69,7 +69,7 @@ def main() -> None:
         folder, path = Path(scratch), given.fmu or Path(scratch, "bench.fmu")
         if given.fmu is None:
             began = time.process_time()
-            fowtio.export_fmu(fowtio.build(given.study), path, state=given.case, wind_speeds=[])
+            fowtio.export_fmu(fowtio.build(given.study), path, case=given.case, wind_speeds=[])
             print(f"export: {time.process_time() - began:.0f} s")
         openfast = openfast_hour(given.study, given.case, given.openfast, folder / "openfast")
         with Runner(path) as runner:

@@ -10,7 +10,7 @@ from fowtio.resources import case_folder
 JOBS = (
     "mbc linearisation/turbine",
     "modes input/operating.fst --wind-speeds 0,4:24:2",
-    "statespace oc4_operating.fowt --state op18 --loop open",
+    "statespace oc4_operating.fowt --case op18 --loop open",
     "linearise input/operating.fst --wind-speeds 0,18",
 )
 

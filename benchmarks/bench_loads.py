@@ -125,7 +125,7 @@ def solved_once(model: Model, record: Hindcast, work: Work) -> Callable[..., Fat
             patch.object(hindcast, "contour_cases", side_effect=ValueError("not compared")),
         ):
             own = replace(model, source=replace(model.source, study=seeded))
-            return fowtio.fatigue_study(own, states=record, hindcast=settings)
+            return fowtio.fatigue_study(own, cases=record, hindcast=settings)
 
     return evaluate
 

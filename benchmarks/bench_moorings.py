@@ -24,10 +24,10 @@ if __name__ == "__main__":
     case = fowtio.LoadCase(name="severe", wind_speed=11.0, turbulence="B", sea=sea, hours=8760)
     for name in STUDIES:
         model = fowtio.build(fowtio.load(FOLDER / name))
-        fowtio.fatigue_study(model, states=[case])  # imports and caches
+        fowtio.fatigue_study(model, cases=[case])  # imports and caches
         alone = seconds(fowtio.analyse, model, [case])
         intact, broken = (
-            seconds(fowtio.fatigue_study, model, states=[case], settings=settings) / alone
+            seconds(fowtio.fatigue_study, model, cases=[case], settings=settings) / alone
             for settings in (None, fowtio.FatigueSettings(broken_lines="all"))
         )
         print(

@@ -50,7 +50,7 @@ def beside_openfast() -> tuple[float, float]:
     with TemporaryDirectory() as name, without_reuse():
         folder, sea = Path(name), fowtio.SeaState(significant_height=4.5, peak_period=11.5)
         case = fowtio.LoadCase(name="op18", wind_speed=18.0, turbulence="B", sea=sea)
-        study = replace(fowtio.load(LARGE), states=(case,))
+        study = replace(fowtio.load(LARGE), cases=(case,))
         plan = Plan(duration=OPENFAST_SECONDS, transient=0.0)
         run_all(write_runs(study, folder / "runs", plan)[1], folder / "runs", program, jobs=1)
         log = next(folder.glob("runs/*/openfast.log")).read_text()

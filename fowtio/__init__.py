@@ -7,7 +7,7 @@
 >>> results.plot.rao("PtfmPitch")  # also plot.spectrum()
 
 `start_study` writes a study to begin with, `new_study` one from the dimensions of a hull.
-`run_study(case, states)` takes other seas and winds (`LoadCase`, `SeaState`); `compare` sets
+`run_study(study, cases)` takes other seas and winds (`LoadCase`, `SeaState`); `compare` sets
 studies, results and time series side by side.
 
 The steps of `run_study`, to change things between them: `load` a study, `build` its model,

@@ -212,7 +212,7 @@ Trial
 7                DOFs          - degrees of freedom
 ---------------------- LINEARISATIONS ------------------------------------------
 {linearisations}
----------------------- SEA AND WIND STATES -------------------------------------
+---------------------- LOAD CASES ----------------------------------------------
 1                NStates       - rows of the table
 Name          WindSpeed  Turbulence  Spectrum     Hs        Tp    Gamma  WaveDir
 (-)           (m/s)      (- or %)    (-)          (m)       (s)   (-)    (deg)

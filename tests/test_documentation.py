@@ -35,7 +35,7 @@ NOT_RUN = (
     r"operating\.fowt --site|results/site/",  # hundreds of closed-loop load cases, or their results
 )
 SLOW_COMMANDS = (
-    r"^(loads|statespace|modes main|validate validation|contour .*--case)",
+    r"^(loads|statespace|modes main|validate validation|contour .*--study)",
     r"^(run (study|spar|lin)/|simulate study/|fmu (my_study/oc4_operating|.*--check))",
     r"^(bem|linearise|mbc|openfast (?!main))",
     r"^(fmu validation/|simulate turbine\.fmu)",

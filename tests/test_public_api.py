@@ -39,7 +39,7 @@ def calls(oc4_folder, oc4, tmp_path_factory):
         "contour_study": ((site,), {"return_period": -1.0}, fowtio.FowtioError),
         "convert": ((nothing, folder / "out.csv"), {}, fowtio.FowtioError),
         "cost_study": (("tuscany",), {}, None),
-        "export_fmu": ((oc4, folder / "x.fmu"), {"state": "nothing"}, fowtio.FowtioError),
+        "export_fmu": ((oc4, folder / "x.fmu"), {"case": "nothing"}, fowtio.FowtioError),
         "fatigue_study": (
             (replace(oc4.model.source.study, deck=nothing), site),
             {},
@@ -123,7 +123,7 @@ def test_help_lists_the_public_functions():
 def test_the_model_attributes_of_version_0_3_follow_a_change(oc4_folder):
     model = fowtio.build(fowtio.load(oc4_folder / "oc4.fowt"), speeds=[11.0])
     longer = model.with_value("mooring.length", 845.0)
-    assert [case.wind_speed for case in longer.states] == [11.0]
+    assert [case.wind_speed for case in longer.cases] == [11.0]
     assert longer.at(11.0).mean.offset[0] > model.points[0].mean.offset[0] + 1
     assert longer.deck.path == model.case.deck
     assert {alert.code for alert in model.alerts} <= {a.code for a in fowtio.analyse(model).alerts}

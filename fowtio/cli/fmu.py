@@ -29,11 +29,11 @@ app = typer.Typer()
 )
 @presented
 def fmu(
-    case: CASE,
+    study: CASE,
     out: Annotated[
         Path | None, typer.Option("-o", "--out", help="FMU or folder; default: as the study")
     ] = None,
-    state: Annotated[
+    case: Annotated[
         str | None, option("load case of sea and start; default: the first in operation")
     ] = None,
     fmi: Annotated[str, option("FMI version: 2, 3 or both")] = "2",
@@ -83,15 +83,15 @@ def fmu(
     from fowtio.export.fmu.report import export_document
 
     options = parse_options(fmi, inputs, interface, point or [], heading or [])
-    options |= {"state": state, "controller": controller, "moorings": moorings}
+    options |= {"case": case, "controller": controller, "moorings": moorings}
     options["wind_speeds"] = wind_speed
-    exported = export_study(case, out, order=order, platform=platform, **options)
+    exported = export_study(study, out, order=order, platform=platform, **options)
     return export_document(exported, check_fmu(exported) if check else [])
 
 
 @app.command(
     epilog=examples(
-        "simulate my_study/oc4.fowt --state storm",
+        "simulate my_study/oc4.fowt --case storm",
         "simulate oc4.fmu --start Sea.Hs=3",
         "simulate oc4.fmu --elevation main.outb",
     )
@@ -101,7 +101,7 @@ def simulate(
     context: typer.Context,
     path: Annotated[Path, typer.Argument(help="study (.fowt), primary file (.fst) or FMU (.fmu)")],
     out: Annotated[Path | None, folder_option("results/NAME")] = None,
-    state: Annotated[str | None, option("load case of a study; default: the first")] = None,
+    case: Annotated[str | None, option("load case of a study; default: the first")] = None,
     seed: Annotated[int, option("seed of the random phases of a study")] = 1,
     elevation: Annotated[
         Path | None, option("OpenFAST output (.outb, .out) whose waves and wind drive the FMU")
@@ -140,12 +140,12 @@ def simulate(
         of_fmu = "elevation controller library allow_deck_libraries discard start"
         refuse_options(context, of_fmu, "it needs an FMU")
         duration = 3600.0 if duration is None else duration
-        return history_document(write_history(load(path), folder, state, duration, step, seed))
+        return history_document(write_history(load(path), folder, case, duration, step, seed))
 
     from fowtio.export.fmu.report import simulation_document, write_simulation
     from fowtio.export.fmu.simulation.simulate import simulate_fmu, start_values
 
-    refuse_options(context, "state seed", "it needs a study; an FMU takes --start")
+    refuse_options(context, "case seed", "it needs a study; an FMU takes --start")
     log.info("simulating")
     simulation = simulate_fmu(
         path,

@@ -123,11 +123,7 @@ def _optimisation(path: Path) -> Contents:
     study = load_optimisation(path)
     sizes = check_optimisation(study)
     stages = [(f"stage {name}", f"{size:,} designs") for name, size in sizes.items()]
-    return [
-        ("title", study.title),
-        ("load cases", ", ".join(s.name for s in study.states)),
-        *stages,
-    ]
+    return [("title", study.title), ("load cases", ", ".join(s.name for s in study.cases)), *stages]
 
 
 def _hull(path: Path) -> Contents:

@@ -32,7 +32,7 @@ app = typer.Typer()
 )
 @presented
 def linearise(
-    case: CASE,
+    study: CASE,
     out: Annotated[Path | None, folder_option("results/NAME_lin")] = None,
     wind_speeds: WIND_SPEEDS = None,
     azimuths: Annotated[
@@ -75,9 +75,9 @@ def linearise(
     overrides = dict(text.partition("=")[::2] for text in settings or ())
     if not all(overrides.values()):
         raise typer.BadParameter("expected NAME=VALUE", param_hint="--set")
-    folder = output_folder(out, f"{case.stem}_lin")
+    folder = output_folder(out, f"{study.stem}_lin")
     made = linearise(
-        case,
+        study,
         folder,
         number_list(wind_speeds),
         system=system,
@@ -89,7 +89,7 @@ def linearise(
         jobs=jobs,
         program=program,
     )
-    return write_document(linearise_document(made, case), folder, figures=False)
+    return write_document(linearise_document(made, study), folder, figures=False)
 
 
 @app.command(epilog=examples("mbc lin", "mbc lin/U12/main.*.lin --json"))
@@ -123,15 +123,15 @@ def mbc(
 
 @app.command(
     epilog=examples(
-        "statespace my_study/oc4.fowt --state storm",
-        "statespace my_study/oc4_operating.fowt --state op18 --loop open",
+        "statespace my_study/oc4.fowt --case storm",
+        "statespace my_study/oc4_operating.fowt --case op18 --loop open",
     )
 )
 @presented
 def statespace(
-    case: CASE,
+    study: CASE,
     out: Annotated[Path | None, folder_option("results/NAME_state_space")] = None,
-    state: Annotated[str | None, option("load case to linearise about; default: the first")] = None,
+    case: Annotated[str | None, option("load case to linearise about; default: the first")] = None,
     loop: Annotated[Literal["closed", "open"], option("with or without the controller")] = "closed",
     steady_wind: Annotated[
         bool, typer.Option("--steady-wind", help="remove the turbulence from the load case")
@@ -154,7 +154,9 @@ def statespace(
 
     if heading and not waves:
         raise typer.BadParameter("cannot be combined with --no-waves", param_hint="--heading")
-    folder = output_folder(out, f"{case.stem}_state_space")
+    folder = output_folder(out, f"{study.stem}_state_space")
     headings = ([radians(angle) for angle in heading or ()] or None) if waves else []
-    model = state_space(case, state, loop=loop, steady_wind=steady_wind, headings=headings)
-    return write_document(state_space_document(model, case), folder, figures=figures, images=images)
+    model = state_space(study, case, loop=loop, steady_wind=steady_wind, headings=headings)
+    return write_document(
+        state_space_document(model, study), folder, figures=figures, images=images
+    )

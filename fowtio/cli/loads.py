@@ -47,15 +47,15 @@ def contour(
         option("Weibull distribution of the wind: two_parameter, three_parameter, exponentiated"),
     ] = "exponentiated",
     method: Annotated[str, option("fit: likelihood or least_squares")] = "likelihood",
-    case: Annotated[Path | None, option("study for which to find the governing sea state")] = None,
-    channel: Annotated[str, option("channel to maximise, with --case")] = "TwrBsMxyt",
+    study: Annotated[Path | None, option("study for which to find the governing sea state")] = None,
+    channel: Annotated[str, option("channel to maximise, with --study")] = "TwrBsMxyt",
     figures: FIGURES = True,
     images: IMAGES = False,
     out: OUT = None,
 ) -> Document:
     """Environmental contours of a site or of a metocean record.
 
-    A joint distribution is fitted to a record. --case finds the sea state on the contour that
+    A joint distribution is fitted to a record. --study finds the sea state on the contour that
     governs a response.
     """
     from fowtio.lifetime.contours.report import contours_document
@@ -72,7 +72,7 @@ def contour(
         shear=shear,
         wind=wind,
         method=method,
-        case=case,
+        study=study,
         channel=channel,
     )
     return write_document(contours_document(contours), out, figures=figures, images=images)
@@ -247,7 +247,7 @@ def loads(
         lifetime = fatigue_study(
             model,
             place,
-            states=states,
+            cases=states,
             settings=settings,
             return_period=return_period,
             hindcast=hindcast,

@@ -54,7 +54,9 @@ WIND_SPEEDS = Annotated[
         help="wind speeds [m/s] such as 0,8,12 or 4:24:2; 0 is parked; default: of the load cases",
     ),
 ]
-CASE = Annotated[Path, typer.Argument(help="study file (.fowt) or OpenFAST primary file (.fst)")]
+CASE = Annotated[
+    Path, typer.Argument(metavar="STUDY", help="study file (.fowt) or OpenFAST primary file (.fst)")
+]
 OUT = Annotated[Path | None, folder_option("none, nothing is written")]
 FIGURES = Annotated[bool, option("draw the figures of the report")]
 IMAGES = Annotated[

@@ -38,16 +38,23 @@ REPLACEMENTS = {  # of the commands that earlier versions had
     "cost": "fowtio check FILE.cost; fowtio init --hull and fowtio optimise print the cost items",
     "bench": "make bench in a clone of the repository",
 }
+_RENAMED_OPTIONS = {"--state": "--case", "--case": "--study"}  # the second is contour's
 _RESUMABLE = ("bem", "linearise", "loads", "openfast", "optimise")
 
 
 class _CommandsByJob(TyperGroup):
-    """Lists the commands in the sections of `JOBS`, and names the successors of removed ones."""
+    """Lists the commands in the sections of `JOBS`, and names the successors of old names."""
 
     def resolve_command(self, ctx: Any, args: list[str]) -> Any:
         if args[0] in REPLACEMENTS:
             ctx.fail(f"The command {args[0]} was removed. Use {REPLACEMENTS[args[0]]}.")
-        return super().resolve_command(ctx, args)
+        name, command, arguments = super().resolve_command(ctx, args)
+        if command is not None:
+            options = {option for parameter in command.params for option in parameter.opts}
+            for old in {word.partition("=")[0] for word in arguments} - options:
+                if _RENAMED_OPTIONS.get(old) in options:
+                    ctx.fail(f"The option {old} was renamed. Use {_RENAMED_OPTIONS[old]}.")
+        return name, command, arguments
 
     def format_commands(self, ctx: Any, formatter: Any) -> None:
         width = max(len(name) for name in self.commands)

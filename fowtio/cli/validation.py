@@ -25,7 +25,7 @@ app = typer.Typer()
 @app.command(
     epilog=examples(
         "compare small.fowt large.fowt",
-        "compare my_study/oc4.fowt main.outb --state storm",
+        "compare my_study/oc4.fowt main.outb --case storm",
         "compare results/old results/new",
     )
 )
@@ -39,7 +39,7 @@ def compare(
         ),
     ],
     out: Annotated[Path | None, folder_option("results/comparison")] = None,
-    state: Annotated[
+    case: Annotated[
         str | None, option("load case to compare; default: all that the studies share")
     ] = None,
     discard: Annotated[
@@ -54,8 +54,8 @@ def compare(
     from fowtio.validation.compare.report import comparison_document
 
     folder = output_folder(out, "comparison")
-    comparison = compare(sources, state=state, discard=discard)
-    given = {"state": state, "discard": discard}
+    comparison = compare(sources, case=case, discard=discard)
+    given = {"case": case, "discard": discard}
     options = [f"--{name}={value}" for name, value in given.items() if value is not None]
     return write_document(
         comparison_document(comparison, options), folder, figures=figures, images=images
@@ -65,7 +65,7 @@ def compare(
 @app.command(epilog=examples("validate my_study/oc4.fowt"))
 @presented
 def validate(
-    case: CASE,
+    study: CASE,
     out: Annotated[Path | None, folder_option("results/NAME_validation")] = None,
     quadratic_drag: Annotated[
         bool,
@@ -93,8 +93,8 @@ def validate(
     from fowtio.validation.report import validation_document
     from fowtio.validation.study import validate_study
 
-    folder = output_folder(out, f"{case.stem}_validation")
-    validation = validate_study(load(case), quadratic_drag=quadratic_drag)
+    folder = output_folder(out, f"{study.stem}_validation")
+    validation = validate_study(load(study), quadratic_drag=quadratic_drag)
     return write_document(
         validation_document(validation, strict=strict), folder, figures=figures, images=images
     )
@@ -109,7 +109,7 @@ def validate(
 )
 @presented
 def calibrate(
-    case: Annotated[Path, typer.Argument(help="study file (.fowt) with table NDecay or NRef")],
+    study: Annotated[Path, typer.Argument(help="study file (.fowt) with table NDecay or NRef")],
     out: Annotated[Path | None, folder_option("results/NAME_calibration")] = None,
     on: Annotated[
         list[str] | None,
@@ -138,25 +138,25 @@ def calibrate(
     from fowtio.validation.calibration.calibrate import calibrate
     from fowtio.validation.calibration.report import calibration_document, study_path
 
-    folder = output_folder(out, f"{case.stem}_calibration")
-    path = study_path(case, folder)
-    document = calibration_document(calibrate(case, on=on or (), fit=fit or ()), path)
+    folder = output_folder(out, f"{study.stem}_calibration")
+    path = study_path(study, folder)
+    document = calibration_document(calibrate(study, on=on or (), fit=fit or ()), path)
     return write_document(document, folder, figures=figures, images=images)
 
 
 @app.command(
     epilog=examples(
         "openfast my_study/oc4.fowt",
-        "openfast my_study/oc4.fowt --state storm --seeds 3 --jobs 3",
+        "openfast my_study/oc4.fowt --case storm --seeds 3 --jobs 3",
         "openfast main.fst --duration 10",
     )
 )
 @presented
 def openfast(
     context: typer.Context,
-    case: CASE,
+    path: CASE,
     out: Annotated[Path | None, folder_option("results/NAME_openfast")] = None,
-    state: Annotated[
+    case: Annotated[
         list[str] | None, option("load case to run, also several times; default: all")
     ] = None,
     seeds: Annotated[int, typer.Option(min=1, help="runs of each load case")] = 1,
@@ -199,11 +199,11 @@ def openfast(
     from fowtio.report.folder import write_document
     from fowtio.study.study_file import load
 
-    folder = output_folder(out, f"{case.stem}_openfast")
+    folder = output_folder(out, f"{path.stem}_openfast")
     if transient is None:
         transient = runs.Plan.transient if duration >= runs.TEST_RUN else 0.0
     plan = runs.Plan(
-        states=state or (),
+        cases=case or (),
         seeds=seeds,
         duration=duration,
         transient=transient,
@@ -212,7 +212,7 @@ def openfast(
         allow_deck_libraries=allow_deck_libraries,
         as_is=as_is,
     )
-    study = load(case)
+    study = load(path)
     runs.require_whole_deck(study)
     tool = None if input_only else runs.find_program(program)
     announce = None if context.params["quiet"] or context.params["json"] else print_document

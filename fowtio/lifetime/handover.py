@@ -74,7 +74,7 @@ class Handover:
             for case in self.cases
         ]
         if self.study.path.suffix.lower() == ".fst":
-            values = {"deck": relative_path(self.study.path, folder), "states": rows}
+            values = {"deck": relative_path(self.study.path, folder), "cases": rows}
             return form_text(STUDY_FILE, " ".join([self.study.title, *self.obstacles]), values)
         file = EditedFile(STUDY_FILE, self.study.path, folder)
         for table in REFERENCE_TABLES:  # they name the original load cases

@@ -63,7 +63,7 @@ class Plan:
 
     Attributes
     ----------
-    states : sequence of str
+    cases : sequence of str
         Names of load cases; empty for all.
     seeds : int
         Runs of each load case.
@@ -83,7 +83,7 @@ class Plan:
         Leave a deck for an earlier version than OpenFAST 5 in its form.
     """
 
-    states: Sequence[str] = ()
+    cases: Sequence[str] = ()
     seeds: int = 1
     first_seed: int = 1
     clearance: float = CLEARANCE
@@ -115,7 +115,7 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
     source = model.source
     assert source is not None
     assert source.deck is not None
-    cases = [named_case(source.load_cases, name) for name in plan.states] or source.load_cases
+    cases = [named_case(source.load_cases, name) for name in plan.cases] or source.load_cases
     assembly = assemble_model(model, cases, source.study.settings)
     if plan.duration >= TEST_RUN:
         _note_short_records(assembly, cases, plan.seeds * plan.duration)
@@ -151,7 +151,7 @@ def _planned(
 ) -> Run:
     """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
     assert source.deck is not None
-    deck, own = source.deck, not source.study.states
+    deck, own = source.deck, not source.study.cases
     has_wind = deck.aerodynamics and deck.blades is not None
     has_wind &= deck.inflow is not None and (deck.inflow.kind != "steady" or deck.wind.speed != 0)
     has_wind &= all(missing.name != "FileName_BTS" for missing in missing_files(deck))
@@ -296,7 +296,7 @@ def reference_table(study: Study, folder: Path) -> str:
         run_folder = Path(os.path.relpath(every, folder.resolve())).as_posix()
         files = f"{run_folder}.outb"
         rows.append(
-            {"state": r.state, "files": files, "discard": r.discard, "tolerance": r.tolerance}
+            {"case": r.case, "files": files, "discard": r.discard, "tolerance": r.tolerance}
         )
         if r.wind_fields:
             rows[-1]["wind_fields"] = f"{run_folder}/{WIND_FIELD}"
@@ -419,19 +419,19 @@ def _with_references(
     study: Study, assembly: OperatingPoints, runs: Sequence[Run], folder: Path, transient: float
 ) -> Study:
     """Return a study with the records as references, by the tolerances that it gives already."""
-    given = {r.state: r for r in study.references}
+    given = {r.case: r for r in study.references}
     of_case: dict[str, list[Run]] = {}
     for run in runs:
         of_case.setdefault(run.case.name, []).append(run)
     references = []
     for case, own in of_case.items():
         files, fields = [record(folder, run) for run in own], _wind_fields(own, folder)
-        new = Reference(state=case, files=tuple(files), discard=transient, tolerance=TOLERANCE)
+        new = Reference(case=case, files=tuple(files), discard=transient, tolerance=TOLERANCE)
         new = replace(new, wind_fields=fields)
         if old := given.get(case):
             new = replace(new, tolerances=old.tolerances, tolerance=old.tolerance)
         references.append(new)
-    return replace(study, states=assembly.cases, references=tuple(references), decays=())
+    return replace(study, cases=assembly.cases, references=tuple(references), decays=())
 
 
 def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:

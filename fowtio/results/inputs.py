@@ -38,7 +38,7 @@ def repeat_command(assembly: OperatingPoints, command: str = "run", folder: str 
     source = assembly.model.source
     if source is None or assembly.model.changes or assembly.settings != source.study.settings:
         return ""
-    in_file = [case for case in source.load_cases if case.line or not source.study.states]
+    in_file = [case for case in source.load_cases if case.line or not source.study.cases]
     if any(case not in in_file for case in assembly.cases):
         return ""
     name = source.study.path.name

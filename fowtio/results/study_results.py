@@ -165,15 +165,15 @@ def analyse(
 
 
 @entry_point
-def solve(model: Model, states: Sequence[LoadCase] | None = None) -> tuple[LabelledResult, ...]:
-    """Return the result of each load case: `analyse(model, states).loads`.
+def solve(model: Model, cases: Sequence[LoadCase] | None = None) -> tuple[LabelledResult, ...]:
+    """Return the result of each load case: `analyse(model, cases).loads`.
 
     Examples
     --------
     >>> model = fowtio.build("my_study/oc4.fowt")
     >>> fowtio.solve(model)[0].statistics.std
     """
-    return analyse(model, states).loads
+    return analyse(model, cases).loads
 
 
 def channel_loads(
@@ -214,14 +214,14 @@ def collect_results(model: Model, loads: Iterable[LoadCaseResult]) -> StudyResul
 
 
 @entry_point
-def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None) -> StudyResults:
+def run_study(study: Study | str | Path, cases: Sequence[LoadCase] | None = None) -> StudyResults:
     """Analyse a study as `fowtio run` does, which omits the load cases with an error alert.
 
     Parameters
     ----------
-    case : Study, str or Path
+    study : Study, str or Path
         Study to analyse, or its file (.fowt, .fst).
-    states : sequence of LoadCase, optional
+    cases : sequence of LoadCase, optional
         Load cases in place of those of the study.
 
     Raises
@@ -234,7 +234,7 @@ def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None
     >>> results = fowtio.run_study("my_study/oc4.fowt")
     >>> results.plot.rao("PtfmPitch")
     """
-    assembly = as_assembly(build(case, states=states))
+    assembly = as_assembly(build(study, cases=cases))
     alerts = assembly_alerts(assembly)
     # An error can be known before a load case is solved, or only from its response.
     plausible = [c for c in assembly.cases if not has_errors(alerts, c.name)]
@@ -252,7 +252,7 @@ class StudyModel(Model):
 
     case = property(lambda self: self.source.study)
     deck = property(lambda self: self.source.deck)
-    states = property(lambda self: self.source.load_cases)
+    cases = property(lambda self: self.source.load_cases)
     points = property(lambda self: self._assembly.points)
     at = property(lambda self: self._assembly.at)
     at_state = property(lambda self: self._assembly.point_of)
@@ -261,9 +261,9 @@ class StudyModel(Model):
 
 @entry_point
 def build(
-    case: Study | str | Path,
+    study: Study | str | Path,
     *,
-    states: Sequence[LoadCase] | None = None,
+    cases: Sequence[LoadCase] | None = None,
     speeds: Sequence[float] | None = None,
     controlled: bool = True,
 ) -> StudyModel:
@@ -271,9 +271,9 @@ def build(
 
     Parameters
     ----------
-    case : Study, str or Path
+    study : Study, str or Path
         A study, or its file (.fowt, .fst).
-    states, speeds : optional
+    cases, speeds : optional
         Load cases, or wind speeds [m/s], in place of the study's as the default of `analyse`.
     controlled : bool
         False omits the controller of the deck.
@@ -289,9 +289,9 @@ def build(
     --------
     >>> model = fowtio.build(fowtio.load("my_study/oc4.fowt"))
     """
-    require_type("case", case, Study | str | Path, "a study or its file; analyse takes a Model")
-    case = case if isinstance(case, Study) else load(case)
-    model = read_model(case if states is None else replace(case, states=tuple(states)))
+    require_type("study", study, Study | str | Path, "a study or its file; analyse takes a Model")
+    study = study if isinstance(study, Study) else load(study)
+    model = read_model(study if cases is None else replace(study, cases=tuple(cases)))
     values: dict[str, Any] = {field.name: getattr(model, field.name) for field in fields(model)}
     if speeds is not None and (source := model.source):
         values["source"] = replace(source, load_cases=cases_at_speeds(source.load_cases, speeds))

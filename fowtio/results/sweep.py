@@ -166,7 +166,7 @@ def sweep(
     Examples
     --------
     >>> model = fowtio.build("my_study/oc4.fowt")
-    >>> grid = fowtio.sweep(model, model.states[2:], {"mooring.length": [830.0, 835.0, 840.0]})
+    >>> grid = fowtio.sweep(model, model.cases[2:], {"mooring.length": [830.0, 835.0, 840.0]})
     >>> grid["expected_maximum"].sel(channel="PtfmSurge")
     """
     require_type("model", model, Model, "the Model that fowtio.build(study) returns")

@@ -35,7 +35,7 @@ class FloaterEntry:
 class WindEntry:
     """A row of table NWinds; None keeps the value of the load case."""
 
-    state: str = entry("State", TEXT, "name of the load case")
+    case: str = entry("Case", TEXT, "name of the load case")
     floater: str = entry("Floater", TEXT, "name of the floater")
     wind_speed: float | None = entry(
         "WindSpeed", number("m/s", minimum=0), "at its hub; -: that of the load case", None
@@ -114,14 +114,14 @@ def _check_floaters(contents: Contents, floaters: Sequence[FloaterEntry]) -> Non
 
 
 def _check_winds(contents: Contents, winds: Sequence[WindEntry], names: Sequence[str]) -> None:
-    cases, seen = dict.fromkeys(row["name"] for row in contents["states"]), set()
+    cases, seen = dict.fromkeys(row["name"] for row in contents["cases"]), set()
     for wind in winds:
-        if wind.state not in cases and contents.sound("states"):
-            text = f"no load case {wind.state!r}; table NStates has {', '.join(cases) or 'none'}"
+        if wind.case not in cases and contents.sound("cases"):
+            text = f"no load case {wind.case!r}; table NStates has {', '.join(cases) or 'none'}"
             contents.problem("winds", text, wind.line)
         if wind.floater not in names and contents.sound("floaters"):
             text = f"no floater {wind.floater!r}; the floaters are {', '.join(names)}"
             contents.problem("winds", text, wind.line)
-        if (wind.state, wind.floater) in seen:
-            contents.problem("winds", f"two winds of {wind.floater} in {wind.state!r}", wind.line)
-        seen.add((wind.state, wind.floater))
+        if (wind.case, wind.floater) in seen:
+            contents.problem("winds", f"two winds of {wind.floater} in {wind.case!r}", wind.line)
+        seen.add((wind.case, wind.floater))

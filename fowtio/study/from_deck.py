@@ -102,7 +102,7 @@ def write_deck_study(
         notes.append("no linearisation in wind and no rotor performance table: no wind is added")
     sea, more, note = _sea(model)
     values |= more | {"linearisations": linearisations} if linearisations else more
-    values["states"] = _rows(model, speeds, sea, notes, tabulated=tabulated)
+    values["cases"] = _rows(model, speeds, sea, notes, tabulated=tabulated)
     text = form_text(STUDY_FILE, model.title or model.path.stem, values)
     write_file(path, text)
     return path, on_files + notes + note

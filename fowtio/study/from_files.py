@@ -110,7 +110,7 @@ def _text(
     names = [name for name in (*needed, *optional) if name in known]
     values: dict[str, Any] = {**dict.fromkeys(known[name] for name in names), **found}
     values |= {"members": [], "linearisations": linearisation_rows(entries, folder)}
-    values["states"] = [
+    values["cases"] = [
         {"name": f"wind_{name}", "wind_speed": speed, **_SEA}
         | {"turbulence": TURBULENCE if speed else None}
         for name, speed in [(_name(entry), entry.wind_speed) for entry in entries] or [("0", 0.0)]

@@ -170,7 +170,7 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
     hours = sum(case.hours for case in cases)
     if hours > LEAP_YEAR_HOURS:
         text = f"Hours add up to {hours:g}; a year has {LEAP_YEAR_HOURS} at most"
-        contents.problem("states", f"{text}. Divide the hours of a lifetime by its years")
+        contents.problem("cases", f"{text}. Divide the hours of a lifetime by its years")
     contents.raise_problems()
     cases.alerts = tuple(alerts)
     return cases

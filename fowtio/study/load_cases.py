@@ -224,7 +224,7 @@ _LOAD_CASE = (
     ),
     Value("DLC", "design_case", TEXT, "design load case that the row belongs to", ""),
 )
-LOAD_CASES = FormTable("NStates", "states", "load cases", (*_COLUMNS, *_LOAD_CASE))
+LOAD_CASES = FormTable("NStates", "cases", "load cases", (*_COLUMNS, *_LOAD_CASE))
 DESIGN_LOAD_CASES = replace(
     LOAD_CASES,
     columns=(
@@ -317,7 +317,7 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
     """
     band = (contents["noise_low"], contents["noise_high"])
 
-    def state(name, wind_speed, turbulence, line, **more):
+    def load_case(name, wind_speed, turbulence, line, **more):
         seas = _deck_sea(deck, more) if more["spectrum"] == FROM_DECK else [_row_sea(more, band)]
         turbine = more.get("turbine", "operating")
         parked = turbine != "operating" and (
@@ -343,15 +343,15 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
         )
 
     out: dict[str, LoadCase] = {}
-    for row in contents.rows("states", state):
+    for row in contents.rows("cases", load_case):
         marked = row.name.startswith("+") and row.name[1:] in out
         first = out.setdefault(row.name[1:] if marked else row.name, row)
         if any(getattr(first, k) != getattr(row, k) for k in ("operation", "yaw_error", "shear")):
             text = f"two rows are named {row.name!r} but have different winds"
-            contents.problem("states", f"{text}; seas of one load case share its wind", row.line)
+            contents.problem("cases", f"{text}; seas of one load case share its wind", row.line)
         if row.hours not in (0.0, first.hours) or row.safety not in (0.0, 1.0, first.safety):
             text = f"two rows are named {row.name!r} but have different Hours or Safety"
-            contents.problem("states", f"{text}; give each load case its own name", row.line)
+            contents.problem("cases", f"{text}; give each load case its own name", row.line)
         if first is not row:
             lines = first.repeated_lines + (() if marked else (row.line,))
             seas = (*first.more_seas, *row.seas)

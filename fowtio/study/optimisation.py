@@ -197,7 +197,7 @@ class OptimisationStudy:
     database: Path | None = entry("Database", FILE, "database of hydrodynamic coefficients", None)
     dimensions: dict[str, tuple[float | None, str]]
     reference: tuple[float | None, float | None]
-    states: tuple[LoadCase, ...]
+    cases: tuple[LoadCase, ...]
     probabilities: dict[str, float]
     spaces: dict[str, tuple[DesignVariable, ...]]
     constraints: tuple[ConstraintEntry, ...]
@@ -223,15 +223,15 @@ class OptimisationStudy:
     __repr__ = brief_repr
 
     @cached_property
-    def cases(self) -> dict[str, LoadCase]:
+    def named_cases(self) -> dict[str, LoadCase]:
         """The load cases by name, with their Fraction of the time as hours per year."""
         hours = {name: fraction * HOURS_PER_YEAR for name, fraction in self.probabilities.items()}
-        return {case.name: replace(case, hours=hours.get(case.name, 0.0)) for case in self.states}
+        return {case.name: replace(case, hours=hours.get(case.name, 0.0)) for case in self.cases}
 
     @property
     def fatigue_cases(self) -> tuple[LoadCase, ...]:
         """The load cases with hours."""
-        return tuple(case for case in self.cases.values() if case.hours)
+        return tuple(case for case in self.named_cases.values() if case.hours)
 
     def stage(self, name: str) -> Stage:
         """Stage of a name; raises StopIteration."""
@@ -336,7 +336,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     """
     contents = read_form(OPTIMISATION_FILE, name)
     cases = _load_cases(contents)
-    probabilities = {r["name"]: r["share"] for r in contents["states"] if r["share"] is not None}
+    probabilities = {r["name"]: r["share"] for r in contents["cases"] if r["share"] is not None}
     if contents.sound("site") and contents["site"] is not None:
         of_site = site_cases(contents["site"])
         cases = (*cases, *(case for case, _ in of_site))
@@ -351,7 +351,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     stages = contents.rows("stages", Stage)
     constraints = contents.rows("constraints", _constraint)
     _check_bands(contents)
-    if contents.sound("states"):
+    if contents.sound("cases"):
         _check_quantities(contents, names, any(probabilities.values()))
     if contents.sound("stages"):
         _check_stages(contents, stages)
@@ -371,7 +371,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         settings=Settings(**settings),
         options={option.key: contents[option.key] for option in _OPTIONS},
         reference=(contents["anchor_radius"], contents["line_length"]),
-        states=cases,
+        cases=cases,
         probabilities=probabilities,
         spaces=spaces,
         constraints=constraints,
@@ -439,12 +439,12 @@ def site_cases(site: Site) -> list[tuple[LoadCase, float]]:
 def _load_cases(contents: Contents) -> tuple[LoadCase, ...]:
     """Read the load cases, and refuse inflow that has no effect on the turbine's matrices."""
     cases = parse_load_cases(contents)
-    if not cases and contents.sound("states"):
-        contents.problem("states", "the file names no load cases (NStates)")
+    if not cases and contents.sound("cases"):
+        contents.problem("cases", "the file names no load cases (NStates)")
     for case in () if contents["hull"] else cases:
         if case.parked is None and (case.yaw_error or (case.shear and case.wind_speed)):
             text = "without a HullFile, an operating turbine has neither Shear nor a YawError"
-            contents.problem("states", f"{text}; set them to 0", case.line)
+            contents.problem("cases", f"{text}; set them to 0", case.line)
     return cases
 
 

@@ -68,7 +68,7 @@ class Reference(RecordSetup):
 
     Attributes
     ----------
-    state : str
+    case : str
         Name of the load case.
     discard : float
         Initial transient [s].
@@ -82,7 +82,7 @@ class Reference(RecordSetup):
         Whether the wave spectrum of the load case was estimated from this reference.
     """
 
-    state: str = entry("State", TEXT, "load case to compare with")
+    case: str = entry("Case", TEXT, "load case to compare with")
     files: tuple[Path, ...] = ()
     discard: float = entry(
         "Discard", number("s", minimum=0), "transient to omit at the start of the Window", 0.0
@@ -192,7 +192,7 @@ _CHANNELS = (
     Value("Sign", "sign", number(whole=True), "-1 reverses the channel", 1),
     Value("Factor", "factor", number(), "factor to Unit, or without Unit to SI; -: none", 0.0),
 )
-_STATE = Value("State", "state", TEXT, "load case, or a pattern with *")
+_CASE = Value("Case", "case", TEXT, "load case, or a pattern with *")
 REFERENCE_TABLES = (
     FormTable(
         "NRef",
@@ -200,7 +200,7 @@ REFERENCE_TABLES = (
         "reference time series",
         (_NAME, _FILES, *_OTHERS, *_RECORDING, *_PROBE),
     ),
-    FormTable("NTol", "tolerances", "tolerances by channel", (_STATE, *entries(Tolerance))),
+    FormTable("NTol", "tolerances", "tolerances by channel", (_CASE, *entries(Tolerance))),
     FormTable(
         "NDecay", "decays", "free decays in still water", entries(DecayReference) + _RECORDING
     ),
@@ -246,19 +246,19 @@ def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[De
             raise ValueError(f"Sign is {row.sign}, expected 1 or -1")
         return row
 
-    def tolerance(state, line, **values):
-        if not any(matches(state, row["state"]) for row in contents["references"]):
+    def tolerance(case, line, **values):
+        if not any(matches(case, row["case"]) for row in contents["references"]):
             raise ValueError("no reference time series of this load case")
-        return state, Tolerance(**values)
+        return case, Tolerance(**values)
 
-    def reference(state, **values):
-        own = tuple(t for pattern, t in tolerances if matches(pattern, state))
-        found = Reference(state=state, tolerances=own, channels=channels, **values)
+    def reference(case, **values):
+        own = tuple(t for pattern, t in tolerances if matches(pattern, case))
+        found = Reference(case=case, tolerances=own, channels=channels, **values)
         if found.wind_fields and len(found.wind_fields) != len(found.files):
             raise ValueError(
                 f"{len(found.wind_fields)} wind fields for {len(found.files)} time series"
             )
-        return _giving_spectrum(found, contents["states"])
+        return _giving_spectrum(found, contents["cases"])
 
     def decay(**values):
         return DecayReference(channels=channels, **values)
@@ -271,7 +271,7 @@ def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[De
 
 def _giving_spectrum(reference: Reference, cases: tuple[dict, ...]) -> Reference:
     """Put the recorded wave spectrum into the row of the load case, if that asks for it."""
-    rows = [r for r in cases if r["name"] == reference.state and r["spectrum"] == FROM_REFERENCE]
+    rows = [r for r in cases if r["name"] == reference.case and r["spectrum"] == FROM_REFERENCE]
     if not rows:
         return reference
     rows[0]["spectrum"] = "still"  # so that an error below is reported only once

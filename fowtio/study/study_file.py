@@ -274,7 +274,7 @@ class Study:
         Keyword arguments of `read_hydro` for the coefficient file.
     linearisations : tuple of LinearisationEntry
         In ascending order of wind speed.
-    states : tuple of LoadCase
+    cases : tuple of LoadCase
         Empty: the sea of the deck.
     references, decays : tuple
         Time series that `validate` compares with.
@@ -312,7 +312,7 @@ class Study:
     hydro_options: dict[str, Any] = field(default_factory=dict)
     linearisations: tuple[LinearisationEntry, ...] = ()
     rotor: RotorEntry | None = None
-    states: tuple[LoadCase, ...] = ()
+    cases: tuple[LoadCase, ...] = ()
     options: Options = field(default_factory=Options)
     settings: Settings = field(default_factory=Settings)
     references: tuple[Reference, ...] = ()
@@ -363,11 +363,11 @@ class Study:
 
         Without a deck, or in closed loop, all of them determine the turbine.
         """
-        if self.deck is None or self.parts.controller or not (self.states and self.wind_speeds):
+        if self.deck is None or self.parts.controller or not (self.cases and self.wind_speeds):
             return self
         speeds = np.array([entry.wind_speed for entry in self.linearisations])
         needed = np.zeros(len(speeds), dtype=bool)
-        for case in self.states:
+        for case in self.cases:
             distance = speeds - case.wind_speed
             if (same := np.abs(distance) < SAME_SPEED).any():
                 needed |= same
@@ -513,7 +513,7 @@ def load(path: str | Path) -> Study:
         geometry=geometry,
         hydro_options=hydro_options,
         linearisations=linearisations,
-        states=cases,
+        cases=cases,
         options=contents.make(Options, extras=contents.make(ExtraOutputs)),
         settings=contents.make(Settings),
         references=references,
@@ -559,9 +559,9 @@ def _check_frequencies(contents: Contents) -> None:
 
 def _check_references(contents: Contents, cases: Sequence[str]) -> None:
     """Note references of load cases that the study does not name."""
-    for row in contents["references"] if cases and contents.sound("states") else ():
-        if row["state"] not in cases:
-            text = f"no load case {row['state']!r}; load cases are {', '.join(cases)}"
+    for row in contents["references"] if cases and contents.sound("cases") else ():
+        if row["case"] not in cases:
+            text = f"no load case {row['case']!r}; load cases are {', '.join(cases)}"
             contents.problem("references", text, row["line"])
 
 
@@ -607,4 +607,4 @@ def _check_wind_speeds(
                 "deck no controller of ROSCO with a rotor table"
             )
         text = f"load case {case.name!r} has a wind speed of {speed:g} m/s; {reason}"
-        contents.problem("states", text, case.line)
+        contents.problem("cases", text, case.line)

@@ -119,8 +119,8 @@ def validate(
     """
     assembly = as_assembly(model)
     with_errors = replace(assembly, settings=replace(assembly.settings, standard_errors=True))
-    (prediction,) = solve_cases(with_errors, [assembly.named_case(reference.state)])
-    log.info(f"reading the reference of {reference.state}")
+    (prediction,) = solve_cases(with_errors, [assembly.named_case(reference.case)])
+    log.info(f"reading the reference of {reference.case}")
     given = reference.files if series is None else series
     sources = [given] if isinstance(given, SeriesSource) else list(given)
     if (
@@ -134,9 +134,9 @@ def validate(
         found = compare_table(prediction, reference, sources[0])
     else:
         raise ModelError(
-            f"{reference.state}: give each table of spectra or RAOs its own row in NRef"
+            f"{reference.case}: give each table of spectra or RAOs its own row in NRef"
         )
-    alerts = concerning(loads_alerts(assembly.model, [prediction]), [reference.state])
+    alerts = concerning(loads_alerts(assembly.model, [prediction]), [reference.case])
     if has_errors(alerts):
         reason = "the prediction has an error alert"
         found = replace(found, channels=tuple(unable_to_pass(c, reason) for c in found.channels))
@@ -421,7 +421,7 @@ def _evaluated(
         "missing",
     )
     return {key: getattr(records, key) for key in shared} | {
-        "state": reference.state,
+        "case": reference.case,
         "kind": kind,
         "reference": reference,
         "channels": tuple(channel(name, kind) for name in records.names),

@@ -102,14 +102,14 @@ class DecayComparison:
         return period, damping
 
     @property
-    def case(self) -> Case:
+    def evidence(self) -> Case:
         """What the verdict depends on."""
         return Case(self.reference.title, self.use, self.checks, self.findings)
 
     @reported
     def verdict(self) -> str:
         """One of "pass", "fail" and "inconclusive"."""
-        return verdict_of([self.case])
+        return verdict_of([self.evidence])
 
     @reported
     def passed(self) -> bool | None:

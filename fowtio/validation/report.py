@@ -188,7 +188,7 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
 
 
 def _case_section(study: StudyValidation, comparison: Validation) -> Section:
-    conditions = ("Conditions", conditions_label(study.assembly.named_case(comparison.state)))
+    conditions = ("Conditions", conditions_label(study.assembly.named_case(comparison.case)))
     content: list[Block] = [
         Rows("Reference data", [conditions, *tables.provenance(comparison)]),
         *(table for table in comparison.tables if table.name != "validation_rao"),
@@ -254,7 +254,7 @@ def _data(study: StudyValidation) -> dict:
 def _reference(comparison: Validation) -> dict:
     spectral = comparison if isinstance(comparison, SpectralValidation) else None
     return {
-        "state": comparison.state,
+        "state": comparison.case,
         "kind": comparison.kind,
         "use": comparison.reference.use,
         "verdict": comparison.verdict,

@@ -264,7 +264,7 @@ class Validation:
         Errors by channel, those of the RAOs first.
     """
 
-    state: str
+    case: str
     kind: str
     files: tuple[str, ...]
     channels: tuple[ChannelComparison, ...]
@@ -292,7 +292,7 @@ class Validation:
     @property
     def title(self) -> str:
         """Name in reports."""
-        return self.state + self.suffix
+        return self.case + self.suffix
 
     @property
     def checks(self) -> tuple[Check, ...]:
@@ -300,14 +300,14 @@ class Validation:
         return tuple(check for c in (*self.channels, *self.constant) for check in c.checks)
 
     @property
-    def case(self) -> Case:
+    def evidence(self) -> Case:
         """What the verdict depends on."""
         return Case(self.title, self.reference.use, self.checks, self.findings)
 
     @property
     def verdict(self) -> str:
         """One of "pass", "fail" and "inconclusive"."""
-        return verdict_of([self.case])
+        return verdict_of([self.evidence])
 
     @property
     def passed(self) -> bool:

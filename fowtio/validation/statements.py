@@ -121,7 +121,7 @@ def limits(study: StudyValidation) -> list[str]:
     ]
     if fitted := [case.title for case in study.cases(CALIBRATION)]:
         found.append(f"Agreement with the calibration cases is no validation: {'; '.join(fitted)}.")
-    compared = {c.state for c in study.comparisons}
+    compared = {c.case for c in study.comparisons}
     if others := [case.name for case in study.assembly.cases if case.name not in compared]:
         count, listed = counted(len(others), "load case"), shorten(", ".join(others), 200)
         found.append(f"No reference exists for {count} of the study: {listed}.")

@@ -37,14 +37,14 @@ class StudyValidation:
     def __post_init__(self) -> None:
         numbered, count = [], Counter[str]()
         for c in self.comparisons:
-            count[c.state] += 1
-            c = replace(c, suffix=f" ({count[c.state]})" if count[c.state] > 1 else "")
+            count[c.case] += 1
+            c = replace(c, suffix=f" ({count[c.case]})" if count[c.case] > 1 else "")
             numbered.append(replace(c, tables=channel_tables(c)))
         object.__setattr__(self, "comparisons", tuple(numbered))
 
     def cases(self, use: str = VALIDATION) -> list[Case]:
         """Return the references and decay tests of validation or of calibration."""
-        every = [c.case for c in self.comparisons] + [d.case for d in self.decays]
+        every = [c.evidence for c in self.comparisons] + [d.evidence for d in self.decays]
         return [case for case in every if case.use == use]
 
     @property
@@ -60,7 +60,7 @@ class StudyValidation:
     @property
     def alerts(self) -> tuple[Alert, ...]:
         """Warnings about the model in the compared load cases."""
-        alerts = concerning(assembly_alerts(self.assembly), (c.state for c in self.comparisons))
+        alerts = concerning(assembly_alerts(self.assembly), (c.case for c in self.comparisons))
         return tuple(by_severity([*alerts, *(a for c in self.comparisons for a in c.alerts)]))
 
 
@@ -83,7 +83,7 @@ def validate_study(study: Study, *, quadratic_drag: bool = True) -> StudyValidat
         raise CaseError([Problem(text, study.path)])
     assembly = assemble_study(study)
     for reference in study.references:
-        check_recorded_sea(assembly.model, assembly.named_case(reference.state), reference)
+        check_recorded_sea(assembly.model, assembly.named_case(reference.case), reference)
     require_plausible(assembly_alerts(assembly))
     comparisons = tuple(
         validate(assembly, with_use(reference, study), quadratic_drag=quadratic_drag)

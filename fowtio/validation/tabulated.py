@@ -56,7 +56,7 @@ def compare_table(
         )
         channels.append(with_checks(channel, TABLE, reference, small, 0.0))
     return TableValidation(
-        state=reference.state,
+        case=reference.case,
         kind=TABLE,
         reference=reference,
         files=(table.source,),
@@ -88,7 +88,7 @@ def _require_comparable(
         )
     else:
         return
-    raise ModelError(f"{table.source}, load case {reference.state}: {problem}")
+    raise ModelError(f"{table.source}, load case {reference.case}: {problem}")
 
 
 def _curve(result: LoadCaseResult, name: str, is_rao: bool) -> np.ndarray:

@@ -58,7 +58,7 @@ def test_files_give_the_responses_of_their_deck(floater):
     of_files = fowtio.analyse(fowtio.build(VALIDATION / "scorecard" / floater / "files.fowt"))
     deck = fowtio.build(VALIDATION / "scorecard" / floater / "study.fowt")
     assert of_files.model.source.deck is None
-    for ours, theirs in zip(of_files, fowtio.analyse(deck, deck.states[:2]), strict=True):
+    for ours, theirs in zip(of_files, fowtio.analyse(deck, deck.cases[:2]), strict=True):
         found, expected = (result.statistics.select(CHANNELS) for result in (ours, theirs))
         assert found.std == pytest.approx(expected.std, rel=0.1)
         assert found.mean == pytest.approx(expected.mean, rel=0.05)
@@ -85,7 +85,7 @@ def test_undeflected_blades_give_the_effect_of_the_pitch_of_trimmed_ones(spar):
     """Their inertia forces would add 35 %. Straight blades without shear have 6 % more."""
     study, folder = spar.source.study, SPAR.parent / "linearisation/undeflected"
     row = replace(study.linearisations[1], files=tuple(sorted(folder.iterdir())))
-    undeflected = fowtio.build(replace(study, linearisations=(row,), states=study.states[1:]))
+    undeflected = fowtio.build(replace(study, linearisations=(row,), cases=study.cases[1:]))
     found, expected = (model.turbines[-1].linearised[-1] for model in (undeflected, spar))
     assert found.thrust_pitch == pytest.approx(expected.thrust_pitch, rel=0.08)
     assert found.torque_pitch == pytest.approx(expected.torque_pitch, rel=0.08)
@@ -217,7 +217,7 @@ def test_the_fmu_of_rosco_s_linearisations_has_the_controller(rosco, tmp_path):
 def test_with_lateral_damping_the_check_compares_every_channel(rosco, tmp_path):
     """About 1 % of critical damping. At 18 m/s the upwind anchor is unloaded most of the time."""
     damping = ConstantMatrices("lateral", ("sway", "roll", "yaw"), damping=np.diag([1e5, 3e8, 1e8]))
-    study = replace(rosco, states=(replace(rosco.states[0], wind_speed=18.0),))
+    study = replace(rosco, cases=(replace(rosco.cases[0], wind_speed=18.0),))
     model = replace(fowtio.build(study), additional=damping)
     exported = fowtio.export_fmu(model, tmp_path / "rosco.fmu", wind_speeds=[18.0])
     finding = fowtio.check_fmu(exported)[-1]
@@ -238,7 +238,7 @@ def test_an_unstable_surge_without_drag_is_reported_once(rosco):
 def planar(rosco):
     """Two operating points at one wind speed. Sway, roll and yaw are almost undamped."""
     model = fowtio.build(rosco)
-    return fowtio.analyse(model, [steady(14), *model.states])
+    return fowtio.analyse(model, [steady(14), *model.cases])
 
 
 @pytest.mark.reference

@@ -151,8 +151,8 @@ def test_linearisations_with_a_free_generator_run_with_the_controller(operating,
 def test_still_water_and_steady_wind_cause_no_random_response(oc4_folder):
     """A deck without waves and turbulence has only periodic loads."""
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
-    calm = replace(case.states[0], turbulence=None, sea=SeaState(kind="still"))
-    loads = solve_cases(assemble_study(replace(case, states=(calm,)))).loads
+    calm = replace(case.cases[0], turbulence=None, sea=SeaState(kind="still"))
+    loads = solve_cases(assemble_study(replace(case, cases=(calm,)))).loads
     np.testing.assert_allclose(loads[0].spectra, loads[0].channels.turning, atol=1e-12)
     assert loads[0].statistics.std[loads[0].channels.index("RootMxb1")] > 1e6  # gravity
 

@@ -28,8 +28,8 @@ def study(form, *speeds, **columns):
         LinearisationEntry(wind_speed=u, files=(SPAR / f"fast7/{form}/U{u}.lin",), **columns)
         for u in speeds
     ]
-    cases = tuple(replace(bundled.states[0], name=f"U{u}", wind_speed=float(u)) for u in speeds)
-    return replace(bundled, dofs=None, linearisations=(parked, *rows), states=cases, references=())
+    cases = tuple(replace(bundled.cases[0], name=f"U{u}", wind_speed=float(u)) for u in speeds)
+    return replace(bundled, dofs=None, linearisations=(parked, *rows), cases=cases, references=())
 
 
 def assert_simulated(result, tolerance=0.05):
@@ -125,7 +125,7 @@ def test_first_order_files_with_undeflected_blades_need_elastodyn():
 def test_a_wrong_wind_speed_is_noticed(stated):
     case = study("system", 9)
     row = replace(case.linearisations[1], wind_speed=stated)
-    model = fowtio.build(replace(case, linearisations=(row,), states=study("system", 18).states))
+    model = fowtio.build(replace(case, linearisations=(row,), cases=study("system", 18).cases))
     assert "Check WindSpeed" in str(model.turbines[0].points[0].notes)
 
 

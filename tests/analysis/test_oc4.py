@@ -181,7 +181,7 @@ def test_study_without_linearisations_gives_the_same_motions(oc4, oc4_loads):
     Stiffness differs by 0.04 % in surge (MAP's finite step) and by the mean pitch's own part; grids
     follow each model's modes.
     """
-    model = assemble_study(replace(oc4.model.source.study, linearisations=(), states=oc4.cases[:1]))
+    model = assemble_study(replace(oc4.model.source.study, linearisations=(), cases=oc4.cases[:1]))
     item = solve_cases(model)[0]
     a, b = item.statistics, oc4_loads["white_noise"].statistics
     for name in (
@@ -367,7 +367,7 @@ def in_white_noise(oc4, dofs=None, **options):
     case = replace(
         oc4.model.source.study,
         dofs=dofs or oc4.model.source.study.dofs,
-        states=oc4.cases[:1],
+        cases=oc4.cases[:1],
         options=replace(oc4.model.source.study.options, **options),
     )
     return solve_cases(assemble_study(case))[0]
@@ -386,7 +386,7 @@ def test_six_and_seven_degrees_of_freedom(oc4_folder, oc4, tmp_path):
         (tmp_path / part).symlink_to(oc4_folder / part)
     (tmp_path / "six.fowt").write_text(text)
     case = fowtio.load(tmp_path / "six.fowt")
-    model = assemble_study(replace(case, states=case.states[:1]))
+    model = assemble_study(replace(case, cases=case.cases[:1]))
     six, seven = solve_cases(model)[0], in_white_noise(oc4)
     assert len(model.points[0].modes.names) == 6
     assert "TTDspFA" not in six.channels.names
@@ -403,7 +403,7 @@ def test_a_very_stiff_tower_is_rigid(oc4):
     """The seventh degree of freedom vanishes as its stiffness grows: all channels go to those of
     six.
     """
-    deck_only = replace(oc4.model.source.study, linearisations=(), states=oc4.cases[:1])
+    deck_only = replace(oc4.model.source.study, linearisations=(), cases=oc4.cases[:1])
     six = solve_cases(assemble_study(replace(deck_only, dofs=deck_only.dofs[:6])))[0]
     model = assemble_study(deck_only)
     point = model.points[0]
@@ -510,7 +510,7 @@ def state(heading, **sea):
 
 @pytest.fixture(scope="module")
 def at_headings(oc4):
-    model = assemble_study(replace(oc4.model.source.study, linearisations=(), states=(state(0.0),)))
+    model = assemble_study(replace(oc4.model.source.study, linearisations=(), cases=(state(0.0),)))
     return {h: solve_cases(model, [state(h)])[0] for h in (0.0, 45.0, -45.0, 120.0)}
 
 
@@ -570,7 +570,7 @@ def test_wind_moves_the_turbine(oc4_loads):
 
 def test_what_was_assumed_is_said(oc4):
     """Notes name what the study does not model or had to guess."""
-    model = assemble_study(replace(oc4.model.source.study, linearisations=(), states=(state(0.0),)))
+    model = assemble_study(replace(oc4.model.source.study, linearisations=(), cases=(state(0.0),)))
     assert any("parked turbine from the structural data" in note for note in model.points[0].notes)
 
 

@@ -45,7 +45,7 @@ def test_fatigue_takes_the_changed_model_and_its_settings(taut):
     found = fowtio.fatigue_study(taut).loads.statistics.select("T[1]")
     assert found.maximum == pytest.approx(expected.maximum)
     for model in (taut.model, replace(taut.model, source=None)):
-        study = fowtio.fatigue_study(model, states=[CASE])
+        study = fowtio.fatigue_study(model, cases=[CASE])
         assert study.loads.statistics.select("T[1]").std == pytest.approx(expected.std)
 
 

@@ -28,7 +28,7 @@ def study(oc4_folder):
 def run(study):
     """Analyse a load case, by default that near rated wind speed, with changed settings."""
     model = fowtio.build(study)
-    return lambda case=study.states[1], **changes: fowtio.analyse(
+    return lambda case=study.cases[1], **changes: fowtio.analyse(
         model, [case], replace(study.settings, **changes)
     )[0]
 
@@ -64,8 +64,8 @@ def test_extremes_grow_with_the_duration_within_the_limits(run):
 
 def test_limits_hold_in_steady_wind(study, run):
     """The linearised controller would pitch below zero in these waves."""
-    sea = replace(study.states[1].sea, significant_height=12.0)
-    result = run(replace(study.states[1], wind_speed=11.5, turbulence=None, sea=sea))
+    sea = replace(study.cases[1].sea, significant_height=12.0)
+    result = run(replace(study.cases[1], wind_speed=11.5, turbulence=None, sea=sea))
     pitch = result.statistics.select(["BldPitch1"])
     assert pitch.mean < 3 * pitch.std
     assert pitch.minimum == pytest.approx(0.0, abs=1e-9)
@@ -92,9 +92,7 @@ def test_history_of_the_rotor_is_simulated(rated):
 
 
 def test_a_long_time_step_is_reported(study, tmp_path):
-    quick = replace(
-        study, states=study.states[:1], settings=replace(study.settings, realisations=16)
-    )
+    quick = replace(study, cases=study.cases[:1], settings=replace(study.settings, realisations=16))
     found = write_history(quick, tmp_path, duration=60.0, step=1.0)
     assert "history_step" in [alert.code for alert in found.alerts]
 
@@ -137,7 +135,7 @@ def test_histories_in_operation_have_the_statistics(rated):
 @pytest.mark.slow
 def test_histories_in_a_storm_have_the_statistics(oc4_folder):
     study = fowtio.load(oc4_folder.parent / "scorecard/semi_5mw/study.fowt")
-    assert_histories_agree(fowtio.analyse(fowtio.build(study), study.states[2:], study.settings)[0])
+    assert_histories_agree(fowtio.analyse(fowtio.build(study), study.cases[2:], study.settings)[0])
 
 
 def test_reference_sea_against_the_own_sea(run, rated, monkeypatch):

@@ -31,7 +31,7 @@ STUDY = """------- FOWTIO STUDY FILE -----
 storm with mean drift
 ------- MODEL -----
 "oc4.fst"  Deck
-------- SEA AND WIND STATES -----
+------- LOAD CASES --------------
 1  NStates
 Name   Spectrum  Hs   Tp    Gamma  WaveDir
 (-)    (-)       (m)  (s)   (-)    (deg)

@@ -348,7 +348,7 @@ def test_init_finds_the_files_and_marks_the_rest(template, tmp_path, cli):
 def test_duplicate_load_case_names(study, second, warned):
     model = fowtio.build(study(DECK, cases=["a 0 - 2 8 -", f"{second} 0 - 1 14 -"]))
     assert any(alert.code == "duplicate_name" for alert in model.alerts) == warned
-    assert sum(len(case.seas) for case in model.states) == 2
+    assert sum(len(case.seas) for case in model.cases) == 2
 
 
 @pytest.mark.parametrize("command", ["openfast", "modes --tower", "linearise"])
@@ -363,10 +363,10 @@ def test_commands_that_need_a_deck_say_so(template, cli, command, tmp_path):
     "command",
     [
         "modes {}",
-        "simulate {} --state operating --duration 200",
+        "simulate {} --case operating --duration 200",
         pytest.param("run {} --explore", marks=pytest.mark.slow),
         f"loads {{}} --cases {OC4 / 'load_cases.csv'} --no-figures",
-        pytest.param("contour sardinia --case {} --no-figures", marks=pytest.mark.slow),
+        pytest.param("contour sardinia --study {} --no-figures", marks=pytest.mark.slow),
     ],
     ids=lambda command: command.split()[0],
 )
@@ -381,7 +381,7 @@ def test_commands_beyond_the_tutorial(template, cli, command, tmp_path, monkeypa
 def test_fmu_in_fmpy(template, cli, tmp_path, oc4_loads):
     """One hour of waves has a sampling error of about 5 % in the standard deviation."""
     path = tmp_path / "oc4.fmu"
-    assert cli("fmu", template, "--state", "storm", "-o", path).code == 0
+    assert cli("fmu", template, "--case", "storm", "-o", path).code == 0
     series = fmpy.simulate_fmu(str(path), stop_time=3600, output_interval=0.5)
     expected = oc4_loads["storm"].statistics
     for output, name in (("Platform.Heave", "PtfmHeave"), ("Tower.TopDeflectionFA", "TTDspFA")):

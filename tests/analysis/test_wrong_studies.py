@@ -26,7 +26,7 @@ Wrong
 0                NLin          - rows
 WindSpeed  LinFiles  LinDeck  MassMatrix
 (m/s)      (-)       (-)      (-)
---- SEA AND WIND STATES ---
+--- LOAD CASES ------------
 1                NStates       - rows
 Name  WindSpeed  Turbulence  Spectrum  Hs   Tp    Gamma  WaveDir
 (-)   (m/s)      (- or %)    (-)       (m)  (s)   (-)    (deg)

@@ -183,7 +183,7 @@ def test_a_poor_decay_neither_passes_nor_calibrates(oc4, study, tmp_path):
 )
 def test_the_intervals_of_a_record_cover_the_deck(study, seed):
     text = "1 NStates\nName Spectrum Hs\nsea white_noise 1.766352\n0.005 NoiseLow\n0.2 NoiseHigh\n"
-    text += f'1 NRef\nState RefFiles Discard\nsea "{{0}}/reference/wn7_s{seed}.outb" 2000\n'
+    text += f'1 NRef\nCase RefFiles Discard\nsea "{{0}}/reference/wn7_s{seed}.outb" 2000\n'
     for found, truth in zip(fowtio.calibrate(study(WRONG + text)).coefficients, TRUTH, strict=True):
         assert 0.7 * truth < found.low < truth < found.high < 1.3 * truth
 

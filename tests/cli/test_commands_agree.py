@@ -31,7 +31,7 @@ operating 12 B 2.1 9 1.5 operating 8766
 storm 42 11 9.9 13.6 2.5 idling 0
 -----
 2 NRef
-State RefFiles Discard Tolerance
+Case RefFiles Discard Tolerance
 (-) (-) (s) (%)
 operating "{0}/reference/op12.outb" 0 10
 storm "{0}/reference/idling_0.outb" 300 10
@@ -52,7 +52,7 @@ def expected(study):
     """Each load case alone, in Python."""
     loaded = fowtio.load(study)
     model = fowtio.build(loaded)
-    results = [fowtio.analyse(model, [case], loaded.settings)[0] for case in loaded.states]
+    results = [fowtio.analyse(model, [case], loaded.settings)[0] for case in loaded.cases]
     return {result.case.name: by_channel(result.statistics) for result in results}
 
 
@@ -126,7 +126,7 @@ def test_explore(command, study, expected, tmp_path, monkeypatch):
     page = Page(tmp_path / "run" / "explorer.html")
     for k, name in enumerate(CASES):
         assert_agree(f"explore, {name}", page.statistics(k), expected[name])
-    (calmer,) = fowtio.run_study(study, [replace(fowtio.load(study).states[0], turbulence=0.06)])
+    (calmer,) = fowtio.run_study(study, [replace(fowtio.load(study).cases[0], turbulence=0.06)])
     assert_agree(
         "explore, 6 %", page.statistics(0, {"turbulence": 0.06}), by_channel(calmer.statistics)
     )
@@ -135,5 +135,5 @@ def test_explore(command, study, expected, tmp_path, monkeypatch):
 @pytest.mark.parametrize("name", CASES)
 def test_fmu(command, expected, name):
     """The reference statistics of the export; the FMU is simulated in tests/fmu."""
-    found = command("fmu", "--state", name, "--inputs", "sea")
+    found = command("fmu", "--case", name, "--inputs", "sea")
     assert_agree(f"fmu, {name}", found["statistics"], expected[name])

@@ -39,7 +39,7 @@ def test_report_history_and_designs(cli, small_study, tmp_path):
     assert 14 <= optimum["diameter"] <= 20
     assert found["units"]
     study = fowtio.load(found["designs"]["ultimate"])
-    rated = fowtio.analyse(fowtio.build(study), study.states[1:2], study.settings)["rated"]
+    rated = fowtio.analyse(fowtio.build(study), study.cases[1:2], study.settings)["rated"]
     surge = rated.statistics.mean[rated.statistics.index("PtfmSurge")]
     # The mean sway and the digits of the exported files make the difference.
     assert found["stages"]["ultimate"]["values"]["mean_surge:rated"] == pytest.approx(

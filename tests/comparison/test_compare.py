@@ -45,19 +45,19 @@ def folder(oc4, oc4_loads, tmp_path_factory):
 def test_results_with_common_states(folder):
     found = fowtio.compare([folder / "old.nc", folder / "new"])
     assert found.labels == ("old", "new")
-    assert [state.name for state in found.states] == ["white_noise", "storm"]
+    assert [state.name for state in found.cases] == ["white_noise", "storm"]
     assert not found.alerts
     periods = period_table(found)
     assert set(periods.column("Diff.")) == {0.0}
-    table = case_table(found, found.states[1], ["PtfmPitch", "TwrBsMyt"], ["std"])
+    table = case_table(found, found.cases[1], ["PtfmPitch", "TwrBsMyt"], ["std"])
     np.testing.assert_allclose(table.column("Diff."), 10.0)
 
 
 def test_a_record_finds_its_state(folder, oc4_loads):
     found = fowtio.compare([folder / "record.csv", folder / "old.nc"], discard=0.0)
-    (state,) = found.states
+    (state,) = found.cases
     record, model = state.sides
-    assert model.state == "storm"
+    assert model.case == "storm"
     assert not found.alerts
     # one hour of a storm: 300 waves give standard deviations within some per cent
     assert record.value("PtfmHeave", "std") == pytest.approx(
@@ -76,8 +76,8 @@ def test_spectra_of_raft(folder):
     """Constant spectra: the variance is their height times the band."""
     content = read_raft_spectra(folder / "raft.txt")
     assert content.names == ("PtfmSurge", "PtfmPitch")
-    found = fowtio.compare([folder / "old.nc", folder / "raft.txt"], state="storm")
-    side = found.states[0].sides[1]
+    found = fowtio.compare([folder / "old.nc", folder / "raft.txt"], case="storm")
+    side = found.cases[0].sides[1]
     band = OMEGA[-1] - OMEGA[0]
     assert side.value("PtfmSurge", "std") == pytest.approx(2 * band**0.5)
     assert side.value("PtfmPitch", "std") == pytest.approx(np.radians(3) * band**0.5)
@@ -100,8 +100,7 @@ def test_command_writes_report_and_json(cli, folder, tmp_path):
     assert pitch["new"]["std"] == pytest.approx(1.1 * pitch["old"]["std"])
     assert {p.name for p in (tmp_path / "out").iterdir()} == {"comparison.html", "comparison.xlsx"}
     assert (
-        "no load case 'calm'; there are white_noise, storm"
-        in cli(*arguments, "--state", "calm").err
+        "no load case 'calm'; there are white_noise, storm" in cli(*arguments, "--case", "calm").err
     )
 
 
@@ -116,7 +115,7 @@ def test_the_report_has_the_alerts_of_a_model_and_the_options(folder, oc4, oc4_l
     alert = Alert(severity=WARNING, code="not_modelled", message="Not modelled: TeetMod.")
     write_netcdf(folder / "teeter.nc", variables(oc4, loads), attributes(oc4, loads, [alert]))
     files = folder / "old.nc", folder / "teeter.nc"
-    assert cli("compare", *files, "--state", "storm", "-o", folder / "out").code == 0
+    assert cli("compare", *files, "--case", "storm", "-o", folder / "out").code == 0
     page = (folder / "out" / "comparison.html").read_text(encoding="utf-8")
     assert "<h3>teeter</h3><ul><li>warning: Not modelled: TeetMod.</li>" in page
-    assert "fowtio compare old.nc teeter.nc --state=storm<" in page
+    assert "fowtio compare old.nc teeter.nc --case=storm<" in page

@@ -179,7 +179,7 @@ def test_a_written_study_runs_in_wind(tmp_path, database, speed):
     hydro = semi_hydro(semi, database=database)
     study = write_semi(semi, tmp_path / "study", hydro)
     case = fowtio.load(study)
-    assert {s.wind_speed for s in case.states} == {0.0, 11.4, 25.0}
+    assert {s.wind_speed for s in case.cases} == {0.0, 11.4, 25.0}
     point = assemble_study(case, speeds=[speed]).at(speed)
     assert np.array_equal(point.turbine.damping, ten_megawatt(speed).damping)
     mean = equilibrium(semi_system(semi, speed, hydro=hydro))

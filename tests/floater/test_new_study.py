@@ -92,7 +92,7 @@ def test_check_has_the_turbine_in_operation_as_it_runs(made):
     """In the turbulence of the states; the new study also has a storm of 40 m/s, where it is
     parked.
     """
-    states = fowtio.load(made["semi"].study).states
+    states = fowtio.load(made["semi"].study).cases
     model = check_study(made["semi"].study)
     assert model.at(40.0).operation.parked
     assert {s.operation for s in states} == {p.operation for p in model.points}

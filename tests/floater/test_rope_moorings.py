@@ -69,7 +69,7 @@ def test_the_deck_has_the_ropes_and_floats_at_its_draft(new):
         assert getattr(model.mooring.dynamics, name) == pytest.approx(
             getattr(proposed.dynamics, name)
         )
-    loads = fowtio.fatigue_study(model, states=[replace(STORM, safety=1.35)])
+    loads = fowtio.fatigue_study(model, cases=[replace(STORM, safety=1.35)])
     assert loads.loads.statistics.select(["PtfmHeave"]).mean.item() == pytest.approx(0, abs=0.02)
     assert [v.result for v in loads.moorings.verdicts.values()] == ["passed", "passed"]
     assert loads.strengths[1].breaking_load == pytest.approx(new.moorings.sections[1].breaking_load)
@@ -114,7 +114,7 @@ def test_a_taut_design_is_priced_and_analysed_as_its_exported_study(tmp_path):
         dimensions=hull_dimensions(path),
         spaces={"hull": (variable,)},
         cost=replace(whole.cost, depth=600.0),
-        states=(STORM,),
+        cases=(STORM,),
         cost_case="storm",
         probabilities={},
         options=whole.options | {"wave_drift": "none"},

@@ -38,7 +38,7 @@ def parked(oc4, tmp_path_factory):
     return fowtio.export_fmu(
         replace(oc4, model=oc4.model.with_value("options.drag_model", "relative")),
         tmp_path_factory.mktemp("oc4") / "oc4.fmu",
-        state="white_noise",
+        case="white_noise",
         points={"crane": (20.0, 5.0, 15.0), "gangway": (0.0, -3.0, 20.0)},
         versions=("2.0", "3.0"),
     )

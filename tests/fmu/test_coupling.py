@@ -49,7 +49,7 @@ def test_the_turbine_in_openmodelica(oc4_folder, tmp_path):
     """The commands of docs/how-to/fmu_import.md give the result of FMPy, in waves and
     turbulence."""
     model = fowtio.build(oc4_folder / "oc4_operating.fowt")
-    options = {"state": "op12", "wind_speeds": [], "inputs": ["sea", "turbulence"]}
+    options = {"case": "op12", "wind_speeds": [], "inputs": ["sea", "turbulence"]}
     fowtio.export_fmu(model, tmp_path / "turbine.fmu", **options)
     arguments = "turbine.fmu --stopTime=600 --stepSize=0.1 --resultFile=turbine.csv"
     subprocess.run(["OMSimulator", *arguments.split()], cwd=tmp_path, check=True)
@@ -60,7 +60,7 @@ def test_the_turbine_in_openmodelica(oc4_folder, tmp_path):
 @pytest.mark.skipif(not installed("omc"), reason="OpenModelica is not installed")
 def test_model_exchange_in_openmodelica(oc4, tmp_path):
     """The script of docs/how-to/fmu_import.md with the parked turbine in its sea."""
-    fowtio.export_fmu(oc4, tmp_path / "turbine.fmu", state="white_noise", inputs=["sea"])
+    fowtio.export_fmu(oc4, tmp_path / "turbine.fmu", case="white_noise", inputs=["sea"])
     page = (Path(__file__).parents[2] / "docs" / "how-to" / "fmu_import.md").read_text(
         encoding="utf-8"
     )

@@ -86,12 +86,12 @@ def test_what_is_no_fmu_is_said(cli, tmp_path):
 @pytest.mark.parametrize(
     ("arguments", "words"),
     [
-        (("--state", "calm"), "white_noise"),
+        (("--case", "calm"), "white_noise"),
         (("--inputs", "waves"), "elevation"),
         (("--fmi", "1"), "both"),
         (("--platform", "mac"), "linux64"),
         (("--order", "-3"), "order"),
-        (("--state", "storm", "--inputs", "wind,sea"), "no wind"),
+        (("--case", "storm", "--inputs", "wind,sea"), "no wind"),
         (("--point", "crane=1,2"), "crane=20,0,15"),
         (("--interface", "me"), "cs or both"),
     ],

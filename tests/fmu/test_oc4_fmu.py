@@ -86,7 +86,7 @@ def test_the_own_check_finds_a_wrong_state_space(parked):
 @pytest.mark.parametrize(("state", "headings"), [("operating", (0.0, 1.3)), ("storm", ())])
 def test_responses_of_the_other_states(oc4, tmp_path, state, headings):
     """Also to a second elevation, of waves from another side."""
-    exported = export_fmu(oc4, tmp_path / "oc4.fmu", state=state, headings=headings)
+    exported = export_fmu(oc4, tmp_path / "oc4.fmu", case=state, headings=headings)
     findings = check_fmu(exported)
     assert all(f.passed for f in findings), findings
 
@@ -122,7 +122,7 @@ def test_a_rigid_tower(oc4, tmp_path):
     model of six.
     """
     six = assemble_study(replace(oc4.model.source.study, dofs=PLATFORM_DOFS))
-    exported = export_fmu(six, tmp_path, state="white_noise", inputs=["wave_force"])
+    exported = export_fmu(six, tmp_path, case="white_noise", inputs=["wave_force"])
     description, path = exported.description, exported.files["2.0"]
     compared = _beside_the_model(exported, compare_responses(exported, path, "wave_force"))
     assert compared.magnitude_error().max() < MAGNITUDE
@@ -243,7 +243,7 @@ def test_slow_drift_of_the_internal_sea(oc4, tmp_path):
     exported = export_fmu(
         replace(oc4.model, drift=drift).with_value("options.drag_model", "relative"),
         tmp_path / "drift.fmu",
-        state="white_noise",
+        case="white_noise",
         inputs=["sea"],
     )
     height = exported.linearised.case.sea.significant_height  # to which the drag belongs
@@ -390,7 +390,7 @@ def test_without_moorings_the_fairleads_are_points(oc4, tmp_path):
     period.
     """
     path = tmp_path / "free.fmu"
-    exported = export_fmu(oc4, path, state="white_noise", inputs=("wave_force",), moorings=False)
+    exported = export_fmu(oc4, path, case="white_noise", inputs=("wave_force",), moorings=False)
     mooring = exported.linearised.point.mean.mooring
     with Runner(path) as runner:
         still = runner.run(600, 0.1, {}, MOTIONS)
@@ -403,7 +403,7 @@ def test_without_moorings_the_fairleads_are_points(oc4, tmp_path):
 @pytest.mark.slow
 def test_the_exciting_drag_follows_the_wind_speed(oc4, tmp_path):
     """Turbulence raises the heave drag by 40 % from 11 to 24 m/s. Without it heave errs by 3 %."""
-    exported = export_fmu(oc4, tmp_path / "two.fmu", state="operating", wind_speeds=[24.0])
+    exported = export_fmu(oc4, tmp_path / "two.fmu", case="operating", wind_speeds=[24.0])
     errors = [e for e in exported.errors if e.channel == "PtfmHeave" and e.wind_speed == 24]
     assert {e.waves for e in errors} >= {"sea", "elevation"}
     assert max(e.error for e in errors) < 0.01
@@ -415,7 +415,7 @@ def test_the_operating_range(oc4, tmp_path):
     point.
     """
     path = tmp_path / "range.fmu"
-    exported = export_fmu(oc4, path, state="operating", inputs=("wave_force", "wind"))
+    exported = export_fmu(oc4, path, case="operating", inputs=("wave_force", "wind"))
     points = exported.linearised.points
     speeds, hold, ramp = [p.wind_speed for p in points], 15000, 6000
     assert speeds[0] == 8.0

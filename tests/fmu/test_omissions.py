@@ -45,7 +45,7 @@ def test_a_changed_model_is_exported_as_changed(oc4, oc4_loads, tmp_path):
 def test_dynamic_lines_in_a_storm(oc4_folder, tmp_path):
     """With quasi-static lines, σ of the tensions would be less than half of that in `run`."""
     model = fowtio.build(oc4_folder / "oc4_moordyn.fowt")
-    exported = fowtio.export_fmu(model, tmp_path, state="storm", inputs=["sea"])
+    exported = fowtio.export_fmu(model, tmp_path, case="storm", inputs=["sea"])
     assert exported.linearised.result.response.lines is not None
     assert max(error.excess for error in exported.errors) < 1
     found = simulate_load_case(exported, exported.files["2.0"], seeds=3)
@@ -56,7 +56,7 @@ def test_dynamic_lines_in_a_storm(oc4_folder, tmp_path):
 def test_an_undamped_resonance_is_reported(oc4_folder, tmp_path):
     """Heave of the TLP lies above its coefficients, where nothing damps it."""
     model = fowtio.build(oc4_folder.parent / "mit_tlp/tlp.fowt")
-    exported = fowtio.export_fmu(model, tmp_path, state="storm", inputs=["sea"])
+    exported = fowtio.export_fmu(model, tmp_path, case="storm", inputs=["sea"])
     assert max(error.excess for error in exported.errors) < 1
     (alert,) = (a for a in exported.alerts if "omit the resonance" in a.message)
     assert alert.severity == "warning"
@@ -93,7 +93,7 @@ def test_the_internal_sea_has_the_spectrum_of_the_load_case(oc4, tmp_path):
 
 def test_fairlead_forces_from_outside_keep_their_levers(oc4, tmp_path):
     """Constant horizontal tensions H at a radius R resist yaw with the stiffness Σ H R."""
-    exported = fowtio.export_fmu(oc4, tmp_path, state="storm", inputs=[], moorings=False)
+    exported = fowtio.export_fmu(oc4, tmp_path, case="storm", inputs=[], moorings=False)
     space, point = exported.linearised.spaces[0], exported.linearised.point
     mooring, state = point.system.mooring, point.mean.mooring
     radius = np.linalg.norm(mooring.position[mooring.end_b, :2], axis=1)
@@ -131,10 +131,10 @@ def test_the_tension_table_shrinks_for_short_lines(oc4_loads, monkeypatch):
 @pytest.mark.parametrize(
     ("options", "words"),
     [
-        ({"state": "storm", "inputs": ["wind", "sea"]}, "'wind' cannot be given.*has no wind"),
+        ({"case": "storm", "inputs": ["wind", "sea"]}, "'wind' cannot be given.*has no wind"),
         ({"inputs": ["rotor"]}, "'rotor' cannot be given.*no controlled rotor"),
         ({"inputs": []}, "nothing would act"),
-        ({"state": "storm", "wind_speeds": [8.0]}, "need a load case in operation"),
+        ({"case": "storm", "wind_speeds": [8.0]}, "need a load case in operation"),
         ({"wind_speeds": [-1.0]}, "expected positive"),
     ],
 )

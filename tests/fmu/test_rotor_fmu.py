@@ -202,7 +202,7 @@ def test_the_fmu_alone_reproduces_a_load_case(oc4_folder, tmp_path):
 def test_a_ramp_of_the_wind(oc4_folder, tmp_path):
     """The deck's controller inside, from 8 to 18 m/s: the equilibria in steady wind."""
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))
-    exported = export_fmu(model, tmp_path / "ramp.fmu", state="op08", inputs=("wind",))
+    exported = export_fmu(model, tmp_path / "ramp.fmu", case="op08", inputs=("wind",))
     points, hold, ramp = exported.linearised.points, 40000, 6000  # steps of 0.1 s
     speeds = [point.wind_speed for point in points]
     wind = [np.full(hold, speeds[0])]
@@ -244,7 +244,7 @@ def rosco_errors(oc4_folder, tmp_path_factory):
     model = assemble_study(fowtio.load(oc4_folder / "oc4_records.fowt"))
     path = tmp_path_factory.mktemp("rosco") / "turbine.fmu"
     inputs = ("elevation", "sea", "wind", "turbulence", "rotor")
-    export_fmu(model, path, state="op12", controller="none", inputs=inputs)
+    export_fmu(model, path, case="op12", controller="none", inputs=inputs)
     errors = {}
     for case in ("op08", "op12", "op18"):
         record = oc4_folder / "reference" / f"{case}.outb"

@@ -105,7 +105,7 @@ def test_export_and_simulation_with_ziglang_alone(oc4_folder, tmp_path):
         [
             "fmu",
             oc4_folder / "oc4.fowt",
-            "--state",
+            "--case",
             "white_noise",
             "--inputs",
             "sea",

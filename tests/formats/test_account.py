@@ -48,7 +48,7 @@ def deck(tmp_path):
 def reported(study, severity="warning", **changes) -> str:
     """Return the alerts of the account, for the load cases of a study with changes."""
     model = fowtio.build(study)
-    alerts = input_alerts(model, [replace(case, **changes) for case in model.states])
+    alerts = input_alerts(model, [replace(case, **changes) for case in model.cases])
     return "\n".join(f"{a.code} {a.message}" for a in alerts if a.severity == severity)
 
 
@@ -100,9 +100,9 @@ def in_study(fst: Path, **changes):
 def test_blade_elements_use_what_a_rotor_table_lacks(deck, file, name, value, severity):
     samples.set_value(deck / file, name, value)
     model = fowtio.build(deck / "operating.fst")
-    states = [e.state for e in applied_account(model, model.states) if e.name == name]
+    states = [e.state for e in applied_account(model, model.cases) if e.name == name]
     assert states == [USED]
-    alerts = input_alerts(replace(model, aerodynamics=None), model.states)
+    alerts = input_alerts(replace(model, aerodynamics=None), model.cases)
     assert [a.severity for a in alerts if f"{name} = {value} " in a.message] == [severity]
 
 
@@ -248,8 +248,8 @@ def test_every_input_of_the_public_decks_has_one_of_three_states(subtests):
                 entries = account("main", path)
             else:
                 model = fowtio.build(path)
-                windy = replace(model.states[0], wind_speed=12.0 * model.closed_loop, parked=None)
-                applied = applied_account(model, [*model.states, windy])
+                windy = replace(model.cases[0], wind_speed=12.0 * model.closed_loop, parked=None)
+                applied = applied_account(model, [*model.cases, windy])
                 assert not [str(entry) for entry in applied if entry.state == UNREAD]
                 entries = model.source.inputs
             assert {"main", "elastodyn_tower", "seastate"} <= {entry.module for entry in entries}
@@ -262,7 +262,7 @@ def model_fingerprint(fst: Path) -> bytes | str:
     except fowtio.FowtioError as error:
         return str(error)
     values = [getattr(model, item.name) for item in fields(model) if item.name != "source"]
-    return fingerprint(values, model.states)
+    return fingerprint(values, model.cases)
 
 
 @pytest.mark.slow
@@ -270,7 +270,7 @@ def test_every_used_number_changes_the_model(deck):
     """A reader may take a value and then drop it. Table columns are not changed here."""
     fst, dropped = deck / "operating.fst", set()
     model, before = fowtio.build(fst), model_fingerprint(fst)
-    for entry in applied_account(model, model.states):
+    for entry in applied_account(model, model.cases):
         text = entry.path.read_text()
         lines = text.split("\n")
         line = lines[entry.line - 1]

@@ -28,7 +28,7 @@ def substitute(path, old, new):
 
 def warnings(study) -> str:
     model = fowtio.build(study)
-    return " ".join(a.message for a in input_alerts(model, model.states) if a.severity != "info")
+    return " ".join(a.message for a in input_alerts(model, model.cases) if a.severity != "info")
 
 
 @pytest.mark.parametrize(
@@ -54,7 +54,7 @@ def test_other_syntax_gives_the_same_model(deck):
 
     def values():
         model = fowtio.build(deck / "moordyn.fst")
-        return fingerprint(model.structure, model.mooring, model.dofs, model.states)
+        return fingerprint(model.structure, model.mooring, model.dofs, model.cases)
 
     samples.set_value(deck / "SeaState.dat", "WaveDir", "30")
     samples.set_value(deck / "ElastoDyn.dat", "PtfmRefzt", "-5")

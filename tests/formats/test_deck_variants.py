@@ -164,7 +164,7 @@ def test_blades_of_beamdyn_have_its_mass(fst):
     samples.set_value(fst.parent / "ElastoDyn.dat", "BldFile(1)", '"ElastoDyn_Blade.dat"')
     model = fowtio.build(fst)
     assert set(BLADE_DOFS) <= set(model.dofs)
-    alerts = [a for a in input_alerts(model, model.states) if a.severity == "warning"]
+    alerts = [a for a in input_alerts(model, model.cases) if a.severity == "warning"]
     assert ["modes of ElastoDyn's blade file" in a.message for a in alerts] == [True]
 
 
@@ -182,7 +182,7 @@ def test_faulty_blade_data_matter_only_for_free_modes(fst, name, value, switch, 
     model = fowtio.build(fst)
     assert "flap1_collective" in model.dofs
     with pytest.raises(fowtio.FowtioError, match=f"{mode}_sine"):
-        fowtio.analyse(replace(model, dofs=("heave", f"{mode}_sine")), model.states, Settings())
+        fowtio.analyse(replace(model, dofs=("heave", f"{mode}_sine")), model.cases, Settings())
     samples.set_value(fst.parent / "ElastoDyn.dat", switch, "True")
     with pytest.raises(FormatError, match=name.partition("(")[0]):
         read_deck(fst)

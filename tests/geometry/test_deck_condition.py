@@ -139,7 +139,7 @@ def test_init_writes_the_load_case_of_the_deck(tmp_path, variant):
     """A study file has 15 digits."""
     path = write_deck(tmp_path, **VARIANTS[variant])
     (expected,) = fowtio.build(path).source.load_cases
-    found = next(c for c in load(write_deck_study(path, tmp_path)[0]).states if c.name == "deck")
+    found = next(c for c in load(write_deck_study(path, tmp_path)[0]).cases if c.name == "deck")
     assert not differences(found.sea, expected.sea)
     for name in ("wind_speed", "turbulence", "wind_heading", "yaw_error"):
         assert getattr(found, name) == pytest.approx(getattr(expected, name), abs=1e-13)

@@ -121,7 +121,7 @@ def test_validation_at_model_scale(floater, oc4_folder):
         case = fowtio.LoadCase(name="sea", wind_speed=0.0, turbulence=None, sea=sea)
         files = (oc4_folder / "reference/wn7_s1.outb",)
         reference = fowtio.Reference(
-            state="sea", files=files, discard=2000 * scale**0.5, scale=scale
+            case="sea", files=files, discard=2000 * scale**0.5, scale=scale
         )
         found = fowtio.validate(fowtio.analyse(model, [case]), reference, quadratic_drag=False)
         assert not found.case.has_errors

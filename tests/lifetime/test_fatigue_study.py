@@ -70,7 +70,7 @@ def study(case):
         for crest, time in zip(site_isolines(SITE, years, speeds), shares, strict=True):
             state = entry(crest.hub_wind_speed, crest.max_hs, crest.tp_at_max_hs, hours=time)
             table.append(replace(state, design_case=design_case))
-    return fatigue_study(case, SITE, states=table, settings=FatigueSettings(points=12))
+    return fatigue_study(case, SITE, cases=table, settings=FatigueSettings(points=12))
 
 
 def test_the_stress_spectrum_of_a_point_has_the_moments_of_the_damage(three):
@@ -162,7 +162,7 @@ def test_a_heavier_sea_and_a_parked_turbine(case, three):
 def test_winds_beyond_the_linearisations_are_estimated_with_a_warning(case):
     """25 m/s with an intensity of 12 % has the turbulence of 24 m/s with 12.5 %."""
     cases = [entry(5.0, 1.0, 6.0), entry(25.0, 6.0, 11.0, 0.12), entry(24.0, 6.0, 11.0, 0.125)]
-    found = fatigue_study(case, states=cases)
+    found = fatigue_study(case, cases=cases)
     (alert,) = [alert for alert in found.alerts if alert.code == "wind_range"]
     assert (alert.severity, alert.states) == ("warning", ("5", "25"))
     assert found.loads.statistics.std[1] == pytest.approx(found.loads.statistics.std[2])

@@ -67,7 +67,7 @@ def test_the_contour_lies_beyond_a_short_record():
 def test_equal_rows_do_damage_in_proportion_to_their_hours(oc4):
     rows = {name: np.full((2, 1), value) for name, value in (("height", 2.0), ("period", 9.0))}
     hindcast = replace(record(2), wind_speed=np.zeros(2), hours=np.array([1.0, 3.0]), **rows)
-    found = fowtio.fatigue_study(oc4, states=hindcast).hindcast
+    found = fowtio.fatigue_study(oc4, cases=hindcast).hindcast
     assert len(found.damage) == 4
     for fractions in found.damage.values():
         assert fractions == pytest.approx([0.25, 0.75], rel=1e-3)
@@ -138,7 +138,7 @@ def test_the_handed_over_study_gives_the_lifetime_dels_and_the_input_of_openfast
     evaluated, tmp_path
 ):
     study = evaluated["handover"]["study"]
-    cases = fowtio.load(study).states
+    cases = fowtio.load(study).cases
     assert len(cases) <= 6
     assert "2021-11-12T0000" in [case.name for case in cases if case.safety]
     again = invoke("loads", study, "--no-figures", "-o", tmp_path / "loads")["design"]
@@ -194,5 +194,5 @@ def test_the_hand_over_says_if_the_deck_cannot_be_run_in_wind(oc4, wind_speed, c
     source = oc4.model.source
     model = replace(oc4.model, source=replace(source, deck=replace(source.deck, blades=None)))
     cases = [replace(oc4.named_case("operating"), wind_speed=wind_speed)]
-    selected = handover.hand_over(fowtio.fatigue_study(model, states=cases))
+    selected = handover.hand_over(fowtio.fatigue_study(model, cases=cases))
     assert sum("AeroDyn" in text for text in selected.obstacles) == count

@@ -54,7 +54,7 @@ def table(tmp_path_factory):
 def study(oc4_folder, table):
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     case = replace(case, settings=fowtio.Settings(realisations=16))
-    return fatigue_study(case, states=read_load_cases(table))
+    return fatigue_study(case, cases=read_load_cases(table))
 
 
 @pytest.fixture(scope="module")
@@ -120,8 +120,8 @@ def test_every_channel_has_a_label_and_is_in_the_manual(study):
 def test_dirlik_in_the_settings_applies_to_dels_and_damage(linear, study):
     states = [replace(study.loads.cases[0], hours=8760)]
     dirlik = replace(linear, settings=replace(linear.settings, del_method="dirlik"))
-    found = fatigue_study(dirlik, states=states)
-    counted = fatigue_study(linear, states=states, settings=FatigueSettings(method="dirlik"))
+    found = fatigue_study(dirlik, cases=states)
+    counted = fatigue_study(linear, cases=states, settings=FatigueSettings(method="dirlik"))
     assert found.settings.method == "dirlik"
     assert found.tower.total == pytest.approx(counted.tower.total)
     k, other = found.design.channels.index("TwrBsMyt"), counted.loads.statistics
@@ -188,9 +188,9 @@ def test_alike_warnings_are_one(study):
 def test_a_life_below_the_design_life_fails(linear, study):
     """The factor that makes the damage of the worst point exactly one, a little less and more."""
     case, states = linear, [replace(study.loads.cases[0], hours=8760)]
-    worst = fatigue_study(case, states=states).tower.total.max()
+    worst = fatigue_study(case, cases=states).tower.total.max()
     for factor, verdict in ((0.99 / worst, "pass"), (1.01 / worst, "fail")):
-        found = fatigue_study(case, states=states, settings=FatigueSettings(design_factor=factor))
+        found = fatigue_study(case, cases=states, settings=FatigueSettings(design_factor=factor))
         tower, *lines = found.checks
         assert tower.passed == (verdict == "pass")
         assert verdict_table(found.checks).column("Verdict")[0].split()[1] == verdict
@@ -208,7 +208,7 @@ def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(linear, study):
     lives = []
     for size in (diameter, 2 * diameter):
         given = FatigueSettings(mooring="studless_chain", mooring_diameter=size)
-        found = fatigue_study(case, states=states, settings=given)
+        found = fatigue_study(case, cases=states, settings=given)
         assert "ssumed" not in str(found.checks[1].verdict.title + found.checks[1].reason)
         lives.append(found.checks[1].life)
     assert lives[1] == pytest.approx(4**3 * lives[0])  # stress over the area, slope 3 of chains
@@ -268,7 +268,7 @@ def test_unconservative_settings_are_named(oc4_folder, study):
     year = replace(study.loads.cases[1], hours=8760)
     found = fatigue_study(
         replace(case, dofs=case.dofs[:6]),
-        states=[year, replace(year, name="blank", hours=0)],
+        cases=[year, replace(year, name="blank", hours=0)],
         settings=FatigueSettings(concentration=0.5),
     )
     text = " ".join(a.message for a in found.alerts if a.code == "fatigue_assumption")

@@ -33,7 +33,7 @@ def model(oc4_folder):
 
 @pytest.fixture(scope="module")
 def study(model):
-    return fowtio.fatigue_study(model, states=[SEVERE])
+    return fowtio.fatigue_study(model, cases=[SEVERE])
 
 
 @pytest.fixture(scope="module")
@@ -45,7 +45,7 @@ def taut():
 def taut_study(taut):
     curve = LineSpecification(lines=("5",), breaking_load=8e6, slope=4.0, constant=1000.0)
     return fowtio.fatigue_study(
-        taut, states=[WAVES], settings=FatigueSettings(line_strength=(curve,))
+        taut, cases=[WAVES], settings=FatigueSettings(line_strength=(curve,))
     )
 
 
@@ -61,7 +61,7 @@ def test_utilisation_and_verdict_follow_from_the_factors_and_the_mbl(model, stud
         settings = FatigueSettings(
             line_strength=(given,), uls_factors=(1.2, 2.0), capacity_factor=0.9
         )
-        own = fowtio.fatigue_study(model, states=[SEVERE], settings=settings)
+        own = fowtio.fatigue_study(model, cases=[SEVERE], settings=settings)
         verdict = own.moorings.verdicts["intact"]
         assert own.moorings.intact[1].utilisation == pytest.approx(1 / factor)
         assert (verdict.result, "assumed" in verdict.title + verdict.reason) == (result, False)
@@ -90,7 +90,7 @@ def test_one_assumed_strength_is_named_in_the_verdict(model, study):
 
 
 def test_turbulence_as_a_fraction_allows_no_pass(model, study):
-    misread = fowtio.fatigue_study(model, states=[replace(SEVERE, turbulence=0.0014, hours=0.0)])
+    misread = fowtio.fatigue_study(model, cases=[replace(SEVERE, turbulence=0.0014, hours=0.0)])
     assert study.moorings.verdicts["intact"].result == "passed"
     assert "inconclusive" in misread.moorings.verdicts["intact"].title
 
@@ -135,7 +135,7 @@ def test_taut_legs_lift_their_anchors_along_their_chord(taut_study):
 def test_a_slack_rope_on_the_seabed_fails(taut):
     slack = taut.scaled("mooring.length", np.tile([1.0, 1.06, 1.0], 3))
     slack = replace(slack, mooring=replace(slack.mooring, dynamics=None))
-    checks = fowtio.fatigue_study(slack, states=[replace(WAVES, hours=0.0)]).moorings
+    checks = fowtio.fatigue_study(slack, cases=[replace(WAVES, hours=0.0)]).moorings
     assert checks.verdicts["seabed_contact"].result == "failed"
     assert "lies on the seabed" in checks.verdicts["seabed_contact"].reason
 
@@ -158,7 +158,7 @@ def test_damage_is_continuous_along_a_leg(taut_study):
 
 
 def test_a_rope_without_a_curve_has_no_fatigue_verdict(model):
-    found = fowtio.fatigue_study(model, states=[SEVERE], settings=FatigueSettings(mooring="nylon"))
+    found = fowtio.fatigue_study(model, cases=[SEVERE], settings=FatigueSettings(mooring="nylon"))
     assert [check.part for check in found.checks] == ["Tower base"]
     assert any("no fatigue verdict: no curve" in alert.message for alert in found.alerts)
 

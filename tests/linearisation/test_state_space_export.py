@@ -254,7 +254,7 @@ def test_a_second_body_and_a_second_heading():
 @pytest.mark.extended
 def test_the_command_on_a_floater_with_an_undamped_mode(cli, tmp_path):
     study = case_folder("mit_tlp") / "tlp.fowt"
-    run = cli("statespace", study, "--state", "storm", "-o", tmp_path, "--json", "--images")
+    run = cli("statespace", study, "--case", "storm", "-o", tmp_path, "--json", "--images")
     data = json.loads(run.out)
     assert run.code == 0, data["alerts"]
     assert "state_space_undamped" in [alert["code"] for alert in data["alerts"]]

@@ -81,7 +81,7 @@ def written(tmp_path_factory):
     """
     folder = tmp_path_factory.mktemp("runs")
     case = load(case_folder("oc4_deepcwind") / "oc4.fowt")
-    plan = Plan(states=("storm", "operating"), seeds=2, duration=1000.0, transient=200.0)
+    plan = Plan(cases=("storm", "operating"), seeds=2, duration=1000.0, transient=200.0)
     return folder, *write_runs(case, folder, plan)
 
 
@@ -89,7 +89,7 @@ def test_short_records_are_announced_before_the_runs(tmp_path):
     notes = []
     case = load(case_folder("oc4_deepcwind") / "oc4.fowt")
     for duration in (60.0, 3600.0):  # surge has a period of 110 s
-        plan = Plan(states=("white_noise",), duration=duration)
+        plan = Plan(cases=("white_noise",), duration=duration)
         with sent_to(notes.append, logging.WARNING):
             write_runs(case, tmp_path / f"{duration:.0f}", plan)
     assert len(notes) == 1
@@ -98,7 +98,7 @@ def test_short_records_are_announced_before_the_runs(tmp_path):
 
 def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):
     folder, case, runs = written
-    own, states = read_deck(case.deck), {s.name: s for s in case.states}
+    own, states = read_deck(case.deck), {s.name: s for s in case.cases}
     assert [run.name for run in runs] == ["storm_s1", "storm_s2", "operating_s1", "operating_s2"]
     for run in runs:
         deck, sea = read_deck(folder / run.name / "main.fst"), states[run.case.name].sea
@@ -126,7 +126,7 @@ def test_a_run_has_the_rotor_modes_and_the_wind_grid_of_the_study(tmp_path):
     study = replace(
         study,
         dofs=(*PLATFORM_DOFS, *BLADE_DOFS[:3]),
-        states=(replace(study.states[0], parked=Parked(azimuth=0.0)),),
+        cases=(replace(study.cases[0], parked=Parked(azimuth=0.0)),),
         settings=replace(study.settings, wind_grid=9),
     )
     (run,) = write_runs(study, tmp_path, Plan(duration=10.0))[1]
@@ -141,8 +141,8 @@ def test_a_rotor_at_rest_is_turned_feathered_and_locked_or_free(tmp_path):
     OpenFAST.
     """
     case = load(case_folder("oc4_deepcwind") / "oc4_parked.fowt")
-    behind = replace(case.states[0], name="behind", parked=Parked(yaw_error=np.pi, azimuth=0.5))
-    case = replace(case, states=(behind, case.states[-1]), references=())
+    behind = replace(case.cases[0], name="behind", parked=Parked(yaw_error=np.pi, azimuth=0.5))
+    case = replace(case, cases=(behind, case.cases[-1]), references=())
     for run in write_runs(case, tmp_path, Plan(duration=600.0, transient=0.0))[1]:
         free, folder = run.case.parked.idling, tmp_path / run.name
         deck, air = read_input(folder / "ED.dat"), read_input(folder / "Aero.dat")
@@ -157,7 +157,7 @@ def test_a_rotor_at_rest_is_turned_feathered_and_locked_or_free(tmp_path):
 def test_a_rotor_that_idles_backwards_starts_from_rest(tmp_path):
     """ElastoDyn refuses a negative RotSpeed. In this storm the rotor has -0.21 rpm."""
     study = load(Path(__file__).parents[2] / "validation/scorecard/barge_5mw/study.fowt")
-    plan = Plan(states=("storm",), duration=600.0, transient=0.0)
+    plan = Plan(cases=("storm",), duration=600.0, transient=0.0)
     run = write_runs(replace(study, references=()), tmp_path, plan)[1][0]
     deck = read_input(tmp_path / run.name / "ED.dat")
     assert (deck.number("RotSpeed"), deck.flag("GenDOF")) == (0, True)
@@ -166,11 +166,11 @@ def test_a_rotor_that_idles_backwards_starts_from_rest(tmp_path):
 def test_records_are_kept_only_for_the_same_input(written, tmp_path):
     folder, case, _ = written
     (record := folder / "storm_s1.outb").write_bytes(b"an hour")
-    plan = Plan(states=("storm",), duration=1000.0, transient=200.0)
+    plan = Plan(cases=("storm",), duration=1000.0, transient=200.0)
     write_runs(case, folder, plan)
     assert record.read_bytes() == b"an hour"
     with pytest.raises(ModelError, match="other input"):
-        write_runs(case, folder, Plan(states=("storm",), duration=2000.0))
+        write_runs(case, folder, Plan(cases=("storm",), duration=2000.0))
     table = reference_table(case, case.path.parent)
     assert "storm_s*.outb" in table
     assert "200" in table
@@ -200,7 +200,7 @@ def test_a_missing_program_names_its_installation():
 )
 def test_openfast_runs_the_deck_with_its_controller(tmp_path):
     case = load(case_folder("oc4_deepcwind") / "oc4_operating.fowt")
-    plan = Plan(states=("op18",), duration=60.0, transient=0.0)
+    plan = Plan(cases=("op18",), duration=60.0, transient=0.0)
     _, runs = write_runs(case, tmp_path, plan)
     run_all(runs, tmp_path, find_program(None))
     assert (tmp_path / "op18_s1.outb").stat().st_size > 10_000

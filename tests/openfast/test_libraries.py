@@ -104,14 +104,14 @@ def test_a_missing_qtf_is_named_in_terminal_and_report(cli, deck, tmp_path):
 @needs_rosco
 def test_dynamic_inflow_in_discrete_time_gives_a_warning(cli, tmp_path, state, expected):
     study = case_folder("oc4_deepcwind").parent / "scorecard" / "semi_5mw" / "study.fowt"
-    done = cli("openfast", study, "--state", state, "--input-only", "-o", tmp_path)
+    done = cli("openfast", study, "--case", state, "--input-only", "-o", tmp_path)
     assert done.code == 0
     assert ("With DBEMT_Mod 2 and DT = 0.05 s" in " ".join(done.out.split())) == expected
 
 
 def test_runs_stay_inside_the_output_folder(tmp_path):
     case, out = load(case_folder("oc4_deepcwind") / "oc4.fowt"), tmp_path / "out"
-    case = replace(case, states=(replace(case.states[0], name="../up"),), references=(), decays=())
+    case = replace(case, cases=(replace(case.cases[0], name="../up"),), references=(), decays=())
     _, (run,) = write_runs(case, out, Plan(duration=10.0))
     assert list(tmp_path.iterdir()) == [out]
     (out / run.name / "main.outb").symlink_to(tmp_path / "thesis.tex")

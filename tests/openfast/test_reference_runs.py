@@ -16,7 +16,7 @@ from fowtio.study.study_file import load
 def write_storm(study, folder):
     case = load(study)
     plan = Plan(duration=900, transient=200, clearance=60)
-    return write_runs(replace(case, states=case.states[2:]), folder, plan)[1][0]
+    return write_runs(replace(case, cases=case.cases[2:]), folder, plan)[1][0]
 
 
 def test_input_of_an_idling_rotor_in_sheared_wind(tmp_path):

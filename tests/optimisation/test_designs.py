@@ -59,7 +59,7 @@ REPORTED = {  # quantity: channel, and attribute of the statistics
 def design_model(name="tuscany", **changes):
     """Return the designs of a bundled study in an operating case and a storm."""
     cases = {
-        "states": (RATED, STORM),
+        "cases": (RATED, STORM),
         "probabilities": {"rated": 0.9, "storm": 0.1},
         "settings": SETTINGS,
     }
@@ -75,7 +75,7 @@ def model():
     ("name", "changes"),
     [
         ("tuscany", {}),
-        ("sardinia", {"states": (CROSSING, replace(STORM, current=Current(sub_surface=0.8)))}),
+        ("sardinia", {"cases": (CROSSING, replace(STORM, current=Current(sub_surface=0.8)))}),
         pytest.param(
             "tuscany",
             {"options": {"wave_drift": "members", "surface_drag": "yes"}},
@@ -94,7 +94,7 @@ def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, c
         designs = np.array([list((sizes | {"draft": 1.1 * sizes["draft"]}).values())])
     study = fowtio.load(model.export("best", designs[0], tmp_path / "best"))
     assert study.settings == model.settings
-    results = fowtio.analyse(fowtio.build(study), study.states[1:], study.settings)
+    results = fowtio.analyse(fowtio.build(study), study.cases[1:], study.settings)
     expected = {
         f"{quantity}:{result.case.name}": getattr(
             result.all_statistics.select(names.split()), kind
@@ -102,7 +102,7 @@ def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, c
         for quantity, (names, kind) in REPORTED.items()
         for result in results
     }
-    lifetime = fowtio.fatigue_study(study, states=study.states[1:])
+    lifetime = fowtio.fatigue_study(study, cases=study.cases[1:])
     dels = dict(zip(lifetime.design.channels, lifetime.design.equivalent, strict=True))
     expected["damage"] = lifetime.tower.total.max()
     expected["equivalent_moment"] = dels["TwrBsMxyt"]

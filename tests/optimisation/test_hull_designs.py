@@ -30,9 +30,7 @@ SITES = case_folder("sites")
 def study():
     """The study with the controller, in two states and with lines that follow quasi-statically."""
     whole = fowtio.load_optimisation("controller")
-    return replace(
-        whole, states=whole.states[:2], probabilities={"rated": 0.5}, line_dynamics=False
-    )
+    return replace(whole, cases=whole.cases[:2], probabilities={"rated": 0.5}, line_dynamics=False)
 
 
 @pytest.fixture(scope="module")
@@ -96,7 +94,7 @@ def test_an_exported_design_is_that_of_the_search(model, reference, tmp_path):
     """With the states of the optimisation in place of those of `fowtio init --hull`."""
     design = np.array(list(reference.dimensions.values()))
     case = fowtio.load(model.export("best", design, tmp_path / "best"))
-    rated = next(state for state in case.states if state.name == "rated")
+    rated = next(state for state in case.cases if state.name == "rated")
     assert [sea.significant_height for sea in rated.seas] == [5.6]
     assert case.options.line_dynamics == "deck"
     assert hull_dimensions(tmp_path / "best" / "hull.toml")["draft"] == (24.5, "m")
@@ -126,7 +124,7 @@ def test_a_search_ends_in_a_report_and_a_study(study, tmp_path):
     write_document(optimisation_document(result, findings), tmp_path, figures=False)
     assert "All design load cases of sardinia" in (tmp_path / "optimisation.html").read_text()
     case = fowtio.load(result.model.export("best", found.optimum, tmp_path / "best"))
-    assert "storm" in [state.name for state in case.states]
+    assert "storm" in [state.name for state in case.cases]
 
 
 def test_a_changed_hull_file_keeps_the_rest():

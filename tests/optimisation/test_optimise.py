@@ -437,7 +437,7 @@ def test_equivalent_loads_of_the_life_add_up_with_the_time(tuscany):
 def test_a_site_gives_the_load_cases_of_operation():
     study = load_optimisation("lifetime")
     site, probabilities = study.site, study.probabilities
-    assert set(probabilities) == {s.name for s in study.states[1:]}
+    assert set(probabilities) == {s.name for s in study.cases[1:]}
     # the time between cut-in and cut-out by the distribution of the wind speed; bins below a
     # thousandth are left out
     wind = site.model.variables[0]

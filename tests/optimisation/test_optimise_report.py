@@ -41,7 +41,7 @@ def small(**changes):
         replace(s, population=sizes[s.name][0], generations=sizes[s.name][1]) for s in study.stages
     )
     probabilities = {"u11": 0.5, "u17": 0.5}
-    states = tuple(s for s in study.states if s.name in ("rated", *probabilities))
+    states = tuple(s for s in study.cases if s.name in ("rated", *probabilities))
     limits = tuple(
         replace(c, factor=0.95) if (c.stage, c.quantity) == ("fatigue", "cost") else c
         for c in study.constraints
@@ -51,7 +51,7 @@ def small(**changes):
         **{
             "constraints": limits,
             "bands": COARSE,
-            "states": states,
+            "cases": states,
             "probabilities": probabilities,
             "stages": stages,
             "polish": False,

@@ -38,10 +38,10 @@ def test_turbulence_over_blades_is_that_of_openfast(oc4_folder, monkeypatch):
 def test_the_weight_of_the_turning_blade_is_not_of_waves(oc4_folder):
     """In still water waves cause nothing; drag to third order has a part that counts with them."""
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
-    windy = next(s for s in case.states if s.wind_speed == 18.0)
+    windy = next(s for s in case.cases if s.wind_speed == 18.0)
     still = replace(windy, sea=SeaState(kind="still"))
     options = replace(case.options, drag_model="relative")
-    model = assemble_study(replace(case, states=(still,), options=options))
+    model = assemble_study(replace(case, cases=(still,), options=options))
     table = statistics_table(solve_cases(model)[0])
     k = table.column("Channel").index("RootMyb1")
     whole, waves, turning = (
@@ -55,7 +55,7 @@ def test_a_parked_blade_in_a_storm_without_wind_has_its_inertia_and_weight(oc4_f
     """OpenFAST, an hour with Hs 9 m, Tp 13 s: mean 149 kN m, standard deviation 190 kN m."""
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     storm = SeaState(kind="jonswap", significant_height=9.0, peak_period=13.0, gamma=3.3)
-    calm = replace(case.states[0], name="calm", wind_speed=0.0, turbulence=None, sea=storm)
+    calm = replace(case.cases[0], name="calm", wind_speed=0.0, turbulence=None, sea=storm)
     model = fowtio.build(case)
     found = fowtio.analyse(replace(model, dofs=model.dofs[:7]), [calm])[0]  # a rigid rotor
     k = found.channels.index("RootMyb1")

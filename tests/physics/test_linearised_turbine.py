@@ -171,7 +171,7 @@ def test_the_rotor_speeds_of_a_simulation_bound_its_mean_acceleration():
 def turbines(oc4):
     """The embedded turbine at every wind speed that has a linearisation."""
     return assemble_study(
-        replace(oc4.model.source.study, states=()),
+        replace(oc4.model.source.study, cases=()),
         speeds=[e.wind_speed for e in oc4.model.source.study.linearisations],
     )
 
@@ -318,7 +318,7 @@ def test_air_stiffens_the_pitch(turbines):
 
 def test_between_two_speeds(oc4):
     """No file at 12.7 m/s: half way between 11.4 and 14, said in the notes."""
-    model = assemble_study(replace(oc4.model.source.study, states=()), speeds=[11.4, 12.7, 14.0])
+    model = assemble_study(replace(oc4.model.source.study, cases=()), speeds=[11.4, 12.7, 14.0])
     a, b, c = (p.turbine for p in model.points)
     for name in ("mass", "damping", "stiffness", "force", "wind_force"):
         assert np.allclose(getattr(b, name), (getattr(a, name) + getattr(c, name)) / 2, rtol=1e-9)

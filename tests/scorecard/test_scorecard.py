@@ -95,7 +95,7 @@ def test_a_removed_load_case_is_a_change():
 def test_stored_statistics_of_a_sine(spar, tmp_path):
     """The tolerance is the width of one of the 256 rainflow classes."""
     case = load(spar)
-    storm = case.states[2]
+    storm = case.cases[2]
     spar.with_name("storm.nc").unlink()
     for seed in ("s1", "seed2"):
         simulate.store_record(case, storm, write_outb(sine_record(), tmp_path / f"{seed}.outb"))
@@ -114,12 +114,12 @@ def test_an_unstable_record_is_not_stored(spar, tmp_path):
     spar.with_name("storm.nc").unlink()
     growing = replace(series, data=(series.data - 3) * np.exp(series.time[:, None] / 200))
     with pytest.raises(ModelError, match="indicates an instability"):
-        simulate.store_record(case, case.states[2], write_outb(growing, tmp_path / "s1.outb"))
+        simulate.store_record(case, case.cases[2], write_outb(growing, tmp_path / "s1.outb"))
     assert not spar.with_name("storm.nc").exists()
 
 
 def test_a_record_without_a_channel_is_refused():
-    series, state = sine_record(), load(FOLDER / "spar_5mw/study.fowt").states[0]
+    series, state = sine_record(), load(FOLDER / "spar_5mw/study.fowt").cases[0]
     with pytest.raises(ModelError, match="PtfmSurge is missing"):
         references.reduce_record(replace(series, names=("x", *series.names[1:])), state, 200)
 
@@ -137,10 +137,10 @@ def test_a_record_without_a_channel_is_refused():
 def test_a_changed_input_invalidates_the_reference(spar, file, old, new):
     main, path = spar.with_name("main.fst"), spar.parent / file
     main.write_text(main.read_text().replace("- time step", "- comment 2 on the time step"))
-    assert references.read_reference(load(spar), load(spar).states[0]).seed.size
+    assert references.read_reference(load(spar), load(spar).cases[0]).seed.size
     path.write_text(path.read_text().replace(old, new))
     with pytest.raises(ModelError, match="has changed since OpenFAST was run"):
-        references.read_reference(load(spar), load(spar).states[0])
+        references.read_reference(load(spar), load(spar).cases[0])
 
 
 @pytest.mark.parametrize("floater", draw.FLOATERS)
@@ -185,13 +185,13 @@ def test_a_reference_is_made_with_openfast(tmp_path, monkeypatch):
     deck, study = tmp_path / "input/iti.fst", tmp_path / score.STUDY
     deck.write_text(set_values(deck.read_text(), {"DT": "0.1"}))
     row = {"name": "sea", "significant_height": 1.0, "peak_period": 14.0}
-    study.write_text(form_text(STUDY_FILE, "Barge", {"deck": deck, "states": [row]}))
+    study.write_text(form_text(STUDY_FILE, "Barge", {"deck": deck, "cases": [row]}))
     plan = simulate.reference_plan
     monkeypatch.setattr(simulate, "reference_plan", lambda *a: replace(plan(*a), duration=600.0))
     case = load(study)
     for program in (Path(shutil.which("openfast")), Path("not needed for a stored seed")):
         simulate.complete_reference(
-            case, case.states[0], tmp_path / "runs", program, seeds=1, jobs=1
+            case, case.cases[0], tmp_path / "runs", program, seeds=1, jobs=1
         )
     (found,) = score.score_study("barge", case)
     assert abs(found.channels.loc["PtfmHeave", "std_error"]) < score.TOLERANCES["std"]
@@ -199,7 +199,7 @@ def test_a_reference_is_made_with_openfast(tmp_path, monkeypatch):
 
 def alert_codes(floater, name):
     study = load(FOLDER / floater / "study.fowt")
-    case = named_case(study.states, name)
+    case = named_case(study.cases, name)
     alerts = fowtio.analyse(fowtio.build(study), [case]).alerts
     return {alert.code for alert in alerts}, references.read_reference(study, case)
 

@@ -231,5 +231,5 @@ def test_reference_page_names_everything():
 def test_a_study_with_an_entry_of_an_earlier_version_is_still_read(trial, caplog):
     study = trial()
     study.write_text(study.read_text().replace("END of study", '"DEFAULT" DirectLin\nEND'))
-    assert [case.name for case in fowtio.load(study).states] == ["sea"]
+    assert [case.name for case in fowtio.load(study).cases] == ["sea"]
     assert "DirectLin is no longer used" in caplog.text

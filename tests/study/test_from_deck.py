@@ -58,7 +58,7 @@ def test_rotor_table_through_the_controller(deck, tmp_path):
     assert case.rotor.rated_speed * 30 / np.pi == pytest.approx(12.1, rel=1e-4)
     assert case.rotor.minimum_speed * 30 / np.pi == pytest.approx(6.907, rel=1e-3)
     assert case.rotor.rated_power == pytest.approx(5.2966e6, rel=1e-4)
-    speeds = [s.wind_speed for s in case.states if s.wind_speed > 0]
+    speeds = [s.wind_speed for s in case.cases if s.wind_speed > 0]
     assert len(speeds) == 3
     # states are at steps of 0.5 m/s; the table's own largest power coefficient shifts rated a
     # little
@@ -70,7 +70,7 @@ def test_the_first_state_has_no_wind(deck, tmp_path):
     """Natural periods start with the floater in calm air, also for a deck with wind (11 m/s)."""
     deck.write_text(re.sub(r"(?m)^\s*0(\s+CompInflow\s)", r"1\1", deck.read_text()))
     case = load(write_deck_study(deck, tmp_path / "study")[0])
-    assert [s.wind_speed for s in case.states[:2]] == [0.0, 11.0]
+    assert [s.wind_speed for s in case.cases[:2]] == [0.0, 11.0]
 
 
 def test_linearisations_beside_the_deck(deck, tmp_path):
@@ -88,7 +88,7 @@ def test_linearisations_beside_the_deck(deck, tmp_path):
     assert [len(e.files) for e in case.linearisations] == [1, *[12] * 6]
     assert case.rotor is None
     assert case.thrust_table is not None
-    assert {s.wind_speed for s in case.states} >= {8.0, 14.0, 24.0}
+    assert {s.wind_speed for s in case.cases} >= {8.0, 14.0, 24.0}
     assert assemble_study(case, speeds=[8.0, 12.0]).at(12.0).mean.offset[0] > 5  # thrust near rated
 
 

@@ -31,7 +31,7 @@ def recorded(oc4_folder):
 @cache
 def errors(model, name):
     """Return the channels of a state against its records, by name."""
-    reference = next(r for r in model.model.source.study.references if r.state == name)
+    reference = next(r for r in model.model.source.study.references if r.case == name)
     return {c.name: c for c in fowtio.validate(model, reference).channels}
 
 
@@ -101,7 +101,7 @@ def test_records_without_torque_tell_the_wind_too(recorded, oc4_folder):
     """From the thrust or the generator's torque it is the same, from the hub its slow part."""
     state = next(s for s in recorded.cases if s.name == "op18")
     point = recorded.point_of(state)
-    reference = next(r for r in recorded.model.source.study.references if r.state == "op18")
+    reference = next(r for r in recorded.model.source.study.references if r.case == "op18")
     series = read_timeseries(oc4_folder / "reference" / "op18.outb")
     prediction = fowtio.analyse(recorded.model, [state], fowtio.Settings(realisations=16))[0]
     records = reference_records(reference, prediction, [series])

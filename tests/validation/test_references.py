@@ -30,7 +30,7 @@ Name Spectrum Hs Tp
 sea {spectrum} 4 10
 ---
 {count} NRef
-State RefFiles FroudeScale DensityRatio Window Zero Use
+Case RefFiles FroudeScale DensityRatio Window Zero Use
 {rows}
 ---
 3 NChan
@@ -41,7 +41,7 @@ T[#] Seil# - -
 END
 """
 ROW = 'sea test.csv 64 1.025 "100 2600" "0 90" -'
-SEA = fowtio.Reference(state="sea")
+SEA = fowtio.Reference(case="sea")
 
 
 @pytest.fixture(scope="module")
@@ -215,4 +215,4 @@ def test_the_documented_basin_study(tmp_path):
         std = {c.name: c.std_reference for c in comparison.channels}
         measured = std["PtfmSurge"], std["PtfmHeave"], np.degrees(std["PtfmPitch"])
         assert measured == pytest.approx(values, rel=0.003)
-        assert not comparison.case.has_errors
+        assert not comparison.evidence.has_errors

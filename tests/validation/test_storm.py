@@ -59,7 +59,7 @@ def test_a_storm_is_compared_with_quadratic_drag(storm):
                 source=f"seed{seed}",
             )
         )
-    reference = Reference(state="sea", files=(), discard=0.0, tolerance=0.05)
+    reference = Reference(case="sea", files=(), discard=0.0, tolerance=0.05)
     with warnings.catch_warnings():
         warnings.simplefilter("error", RuntimeWarning)
         found = fowtio.validate(storm, reference, series=series)
@@ -82,7 +82,7 @@ def test_a_parked_turbine_keeps_its_wind_load(oc4):
         names=(*own.names, "RtAeroFxh"),
         units=(*own.units, "kN"),
     )
-    reference = Reference(state="parked", files=(), discard=0.0, tolerance=0.1)
+    reference = Reference(case="parked", files=(), discard=0.0, tolerance=0.1)
     found = fowtio.validate(model, reference, series=[record])
     for channel in found.channels:
         # the moorings' mean force in motion, which the record lacks, is 1.5 % of that in surge

@@ -94,7 +94,7 @@ def changed(series, channel, function):
 
 def compare(oc4, series, *, channels=(), discard=DISCARD, tolerance=0.02, **tolerances):
     reference = Reference(
-        state="white_noise",
+        case="white_noise",
         files=(),
         discard=discard,
         tolerance=tolerance,

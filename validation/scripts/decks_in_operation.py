@@ -65,14 +65,14 @@ def _tension(channels: dict[str, ChannelComparison]) -> ChannelComparison | None
 def compared(out: Path, deck: Path, library: Path | None, speeds: list[float]) -> list[str]:
     """Return the rows of a deck."""
     folder, plan = out / deck.stem, replace(PLAN, library=library)
-    case, runs = write_runs(replace(load(deck), states=states(speeds)), folder, plan)
+    case, runs = write_runs(replace(load(deck), cases=states(speeds)), folder, plan)
     run_all(runs, folder, find_program(None))
     rows = []
     for one in validate_study(case, quadratic_drag=False).comparisons:
         channels = {c.name: c for c in one.channels}
         cells = [_cell(channels.get(name)) for name in CHANNELS.values()]
         rows.append(
-            f"| {deck.stem}, {one.state} | {' | '.join([*cells, _cell(_tension(channels))])} |"
+            f"| {deck.stem}, {one.case} | {' | '.join([*cells, _cell(_tension(channels))])} |"
         )
     return rows
 

@@ -55,10 +55,10 @@ def fix_rotor(folder: Path) -> None:
 
 
 study = load(Path(__file__).parents[1] / "scorecard" / "semi_22mw" / "study.fowt")
-case, openfast = study.states[0], find_program(None)
+case, openfast = study.cases[0], find_program(None)
 plan = replace(reference_plan("semi_22mw", case, 0, 1), duration=DURATION, transient=TRANSIENT)
 with tempfile.TemporaryDirectory() as name:
-    folder = Path(name, write_runs(replace(study, states=(case,)), Path(name), plan)[1][0].name)
+    folder = Path(name, write_runs(replace(study, cases=(case,)), Path(name), plan)[1][0].name)
     run(openfast.with_name("turbsim"), WIND, folder)
     std = np.sqrt(read_turbsim(folder / WIND_FIELD).velocity[..., 0].var(axis=0).mean())
     position = {"rotor_speed": SPEED, "blade_pitch": PITCH}

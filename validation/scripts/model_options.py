@@ -111,7 +111,7 @@ def compare_drag_models(
     ModelError, FormatError
         As `fowtio.validation.comparison.validate`.
     """
-    found, raos, cases = {}, {}, [assembly.named_case(reference.state)]
+    found, raos, cases = {}, {}, [assembly.named_case(reference.case)]
     for drag in DRAG_MODELS:
         log.info(f"drag model {drag}")
         changed = assemble_model(
@@ -119,7 +119,7 @@ def compare_drag_models(
         )
         comparison = validate(changed, reference, quadratic_drag=False)
         if not isinstance(comparison, SpectralValidation) or comparison.replay.rao is None:
-            raise ModelError(f"the records of load case {reference.state!r} give no RAOs")
+            raise ModelError(f"the records of load case {reference.case!r} give no RAOs")
         found[drag], raos[drag] = comparison, comparison.replay.rao.magnitude
 
     def near_resonance(drag: str, k: int, frequency: float) -> float:
@@ -154,7 +154,7 @@ def compare_tower_loads(
     names = [c.name for c in comparison.channels]
     if not isinstance(comparison, SpectralValidation) or "TTDspFA" not in names:
         return ()
-    system = assembly.point_of(assembly.named_case(comparison.state)).system
+    system = assembly.point_of(assembly.named_case(comparison.case)).system
     mode = system.dofs.index("tower_fa1")
     stiffness = system.stiffness[mode, mode]
     length = assembly.model.tower.length
@@ -176,7 +176,7 @@ def compare_tower_loads(
             )
             out.append(
                 TowerComparison(
-                    state=comparison.state,
+                    case=comparison.case,
                     channel=name,
                     band=band,
                     full=full_error,
@@ -201,7 +201,7 @@ def _drag_table(rows: Sequence[DragComparison]) -> Table:
 
 def _tower_table(rows: Sequence[TowerComparison]) -> Table:
     cells = {
-        "Load case": lambda r: r.state,
+        "Load case": lambda r: r.case,
         "Load": lambda r: r.channel,
         "From [Hz:.3f]": lambda r: r.band[0],
         "To [Hz:.3f]": lambda r: r.band[1],

@@ -101,9 +101,9 @@ def tower() -> None:
     for name, printed in MOMENTS.items():
         case = fowtio.load(case_folder("thesis_optima") / name / f"{name}.fowt")
         extras = replace(case.options.extras, modal_tower_loads=True)
-        rated = next(s for s in case.states if s.name == "rated")
+        rated = next(s for s in case.cases if s.name == "rated")
         states = (rated, replace(rated, name="waves", turbulence=None))
-        case = replace(case, options=replace(case.options, extras=extras), states=states)
+        case = replace(case, options=replace(case.options, extras=extras), cases=states)
         values = []
         for loads in solve_cases(assemble_study(case)).loads:
             for channel in ("TwrBsMyt", "TwrBsMyt modal"):

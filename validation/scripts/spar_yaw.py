@@ -21,7 +21,7 @@ from validation.tools.scorecard.references import pooled_statistics, read_refere
 COUNT, STEP = 2**16, 0.5  # nine hours
 
 study = load(Path(__file__).parents[1] / "scorecard" / "spar_5mw" / "study.fowt")
-case = named_case(study.states, "storm")
+case = named_case(study.cases, "storm")
 result = fowtio.analyse(fowtio.build(study), [case], study.settings)[0]
 response, omega, hydro = result.response, result.omega, result.point.system.hydro
 

@@ -21,7 +21,7 @@ rows = {}
 for name in sys.argv[1:] or ["semi_5mw/high", "semi_15mw/high"]:
     floater, case = name.split("/")
     study = load(FOLDER / floater / "study.fowt")
-    model, cases = fowtio.build(study), [named_case(study.states, case)]
+    model, cases = fowtio.build(study), [named_case(study.cases, case)]
     default, fine = (
         fowtio.analyse(model, cases, settings)[0].statistics.select(CHANNELS).equivalent
         for settings in (study.settings, replace(study.settings, wind_grid=FINE))

@@ -43,12 +43,12 @@ turbsim = find_program(None).with_name("turbsim")
 for name in sys.argv[1:]:
     floater, label = name.split("/")
     study = load(FOLDER / floater / "study.fowt")
-    model, case = fowtio.build(study), named_case(study.states, label)
+    model, case = fowtio.build(study), named_case(study.cases, label)
     turbine = fowtio.analyse(model, [case], study.settings)[0].point.system.linear_turbine
     radius = turbine.kinematics.structure.rotor.diameter / 2
     plan = reference_plan(floater, case, 0, read_reference(study, case).seed.size)
     with tempfile.TemporaryDirectory() as folder:
-        for run in write_runs(replace(study, states=(case,)), Path(folder), plan)[1]:
+        for run in write_runs(replace(study, cases=(case,)), Path(folder), plan)[1]:
             if error := run_program(turbsim, WIND, Path(folder, run.name)):
                 sys.exit(error)
             field = read_turbsim(Path(folder, run.name, WIND_FIELD))

@@ -285,5 +285,5 @@ def _study(plan: DeckPlan) -> str:
     if plan.hull_file:
         values["hull"] = Path("hull.toml")
     has_noise = any(row["name"] == WHITE_NOISE["name"] for row in plan.cases)
-    values["states"] = list(plan.cases) if has_noise else [WHITE_NOISE, *plan.cases]
+    values["cases"] = list(plan.cases) if has_noise else [WHITE_NOISE, *plan.cases]
     return form_text(STUDY_FILE, f"{TURBINES[plan.turbine][1]} on {plan.title}", values)

@@ -118,7 +118,7 @@ class Design:
 
     def result(self, case: str) -> LoadCaseResult:
         """Return the result of a load case by its name."""
-        return self.analyse([self.study.cases[case]])[0]
+        return self.analyse([self.study.named_cases[case]])[0]
 
     def value(self, quantity: str) -> float:
         """Return "quantity" or "quantity:case" in the unit of the reports."""

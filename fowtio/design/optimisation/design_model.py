@@ -107,7 +107,7 @@ class DesignModel(ABC):
             __version__,
             self._hull_inputs(),
             (template.structure, template.options, self.settings, fatigue_settings(study)),
-            [replace(case, line=0) for case in study.cases.values()],
+            [replace(case, line=0) for case in study.named_cases.values()],
             replace(study.cost, path=Path(), title="", designs=()),
             (self.names, study.cost_case, study.options, study.line_dynamics, study.reference),
         )
@@ -135,7 +135,7 @@ class DesignModel(ABC):
         options = {"air_gap_points": tuple(map(tuple, hull.deck_points))}
         plan = replace(foundation.plan(), name=name, title=title, options=options)
         with atomic_folder(folder) as temporary:
-            written = self._write(plan, temporary, list(self.study.cases.values()))
+            written = self._write(plan, temporary, list(self.study.named_cases.values()))
             # This replaces the copy of the original hull file, if the plan names one.
             write_file(temporary / "hull.toml", self._hull_text(dimensions, hull, title))
         return folder / written.name
@@ -186,7 +186,7 @@ class DesignModel(ABC):
     @cached_property
     def _headings(self) -> np.ndarray:
         """The wave headings of all load cases [rad], so that none is interpolated."""
-        headings = np.concatenate([wave_headings(case.seas) for case in self.study.states])
+        headings = np.concatenate([wave_headings(case.seas) for case in self.study.cases])
         return np.radians(
             np.union1d(np.angle(np.exp(1j * headings), deg=True).round(3), [-180, 180])
         )

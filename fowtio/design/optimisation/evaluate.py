@@ -104,5 +104,7 @@ def needed_cases(study: OptimisationStudy, quantities: Sequence[str]) -> list[Lo
     named = {split_name(q)[1] or study.cost_case for q in quantities if level_of(q) == RESPONSE}
     lifetime = any(level_of(q) == LIFE for q in quantities)
     return [
-        case for case in study.cases.values() if case.name in named or (lifetime and case.hours)
+        case
+        for case in study.named_cases.values()
+        if case.name in named or (lifetime and case.hours)
     ]

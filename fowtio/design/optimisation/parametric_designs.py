@@ -156,7 +156,7 @@ class ParametricDesigns(DesignModel):
         write_file(folder / frequencies, f"! frequencies of the search [Hz]\n{hertz}\n")
         options = {**plan.options, "dofs": "7", "turbine": matrices, "frequencies": frequencies}
         # A parked rotor in wind needs AeroDyn's files.
-        operating = any(case.parked for case in self.study.states)
+        operating = any(case.parked for case in self.study.cases)
         return super()._write(replace(plan, options=options, operating=operating), folder, cases)
 
     @cached_property

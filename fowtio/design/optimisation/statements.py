@@ -75,9 +75,9 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
     }
     out = []
 
-    if any(case.wind_speed and case.turbulence for case in study.states):
+    if any(case.wind_speed and case.turbulence for case in study.cases):
         out.append("Turbulence is rotationally sampled by the three blades.")
-        kinds = sorted({str(s.turbulence) for s in study.states if s.turbulence is not None})
+        kinds = sorted({str(s.turbulence) for s in study.cases if s.turbulence is not None})
         out.append(f"Turbulence (class of IEC 61400-1, or intensity): {', '.join(kinds)}.")
     if any("tower_moment" in n for n in names):
         out.append("The tower-base moment sums the loads above the tower base.")

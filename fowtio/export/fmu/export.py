@@ -69,7 +69,7 @@ def export_fmu(
     model: Model | OperatingPoints,
     path: str | Path,
     *,
-    state: str | None = None,
+    case: str | None = None,
     versions: Sequence[str] = ("2.0",),
     inputs: Sequence[str] | None = None,
     controller: str = "deck",
@@ -91,7 +91,7 @@ def export_fmu(
     path : str or Path
         File to write, which gets the suffix .fmu, or a folder for one that is named after the
         study; with several versions "_fmi2" and "_fmi3" are added to its stem.
-    state : str, optional
+    case : str, optional
         Name of the load case that gives the sea and the start values, by default the first in
         operation.
     versions : sequence of str
@@ -139,7 +139,7 @@ def export_fmu(
     path = _target(Path(path), source.study.path.stem if source else "model")
     linearised = linearise(
         assembly,
-        state,
+        case,
         inputs=inputs,
         controller=controller == "deck",
         points=points,

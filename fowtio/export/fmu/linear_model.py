@@ -116,7 +116,7 @@ class Linearised:
 
 def linearise(
     assembly: OperatingPoints,
-    state: str | None = None,
+    name: str | None = None,
     *,
     inputs: Sequence[str] | None = None,
     controller: bool = True,
@@ -127,7 +127,7 @@ def linearise(
     order: int | None = None,
 ) -> Linearised:
     """Reduce the model about one of its load cases; see `export_fmu` for arguments and errors."""
-    case = _default_case(assembly.cases) if state is None else assembly.named_case(state)
+    case = _default_case(assembly.cases) if name is None else assembly.named_case(name)
     if order is not None and order < 1:
         raise ModelError(f"the order is {order}; expected 1 or more states")
     attached = [_connection(name, position) for name, position in (points or {}).items()]
@@ -199,7 +199,7 @@ def _groups(
     if point.rotor is None:
         reasons["turbulence"] = "has no rotor that samples the wind"
     if case.wind_speed == 0:
-        remedy = "has no wind; choose a load case in wind with --state"
+        remedy = "has no wind; choose a load case in wind with --case"
         reasons = dict.fromkeys(("wind", "turbulence", "rotor"), remedy)
     for group in inputs or ():
         if group in reasons:

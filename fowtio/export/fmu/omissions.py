@@ -61,7 +61,7 @@ def _still_water(model: Model, result: LoadCaseResult, groups: Collection[str]) 
             code="fmu_omission",
             message=f"The FMU lacks {' and '.join(lacks)}, because load case {result.case.name!r} "
             "has no waves in which to linearise the drag.",
-            remedy="Export a load case with a typical sea (--state) for simulations in waves.",
+            remedy="Export a load case with a typical sea (--case) for simulations in waves.",
         )
 
 

@@ -44,7 +44,7 @@ def open_contours(
     return_period: float = 50.0,
     speeds: Sequence[float] | None = None,
     *,
-    case: str | Path | None = None,
+    study: str | Path | None = None,
     channel: str = BASE_MOMENT,
     wind: str = "exponentiated",
     method: str = "likelihood",
@@ -58,7 +58,7 @@ def open_contours(
         Site file, name of a site that comes with fowtio, or metocean record.
     return_period, speeds, channel
         As in `contour_study`.
-    case : str or Path, optional
+    study : str or Path, optional
         Study file whose worst state on the contour is searched.
     wind, method : str
         Distribution of the wind speed of a record, and method of the fit.
@@ -79,7 +79,7 @@ def open_contours(
         return_period,
         speeds,
         fitted=fitted,
-        case=None if case is None else load(case),
+        study=None if study is None else load(study),
         channel=channel,
     )
 
@@ -93,7 +93,7 @@ def contour_study(
     fitted: RecordFit | None = None,
     replicates: int = 100,
     block_days: float = 30.0,
-    case: Study | None = None,
+    study: Study | None = None,
     channel: str = BASE_MOMENT,
 ) -> ContourStudy:
     """Contour surface of a site.
@@ -108,7 +108,7 @@ def contour_study(
         Fit that the site comes from, for confidence intervals.
     replicates, block_days : int, float
         Number of bootstrap replicates, and length of their blocks [days].
-    case, channel : Study, str
+    study, channel : Study, str
         Study whose worst state on the contour is searched, and the channel that is to be largest.
 
     Raises
@@ -142,8 +142,8 @@ def contour_study(
         beyond = len(speeds) - len(isolines)
         notes.insert(0, f"{beyond} of {len(speeds)} wind speeds lie beyond the contour.")
     worst = None
-    if case is not None:
-        worst = find_worst_state(case, site, return_period, channel)
+    if study is not None:
+        worst = find_worst_state(study, site, return_period, channel)
     surface = iform_surface(site.model, beta).copy()
     surface[..., 0] *= site.to_hub
     return ContourStudy(

@@ -80,7 +80,7 @@ def find_worst_state(
         The model or its response in the worst state is implausible.
     """
     low, high = hub_wind_range(site, return_period)
-    running = {s.wind_speed for s in study.states if s.parked is None}
+    running = {s.wind_speed for s in study.cases if s.parked is None}
     known = study.wind_speeds or sorted(running)
     speeds = [s for s in known if low < s < high and site.cut_in <= s <= site.cut_out]
     if not speeds:

@@ -84,11 +84,11 @@ class FatigueStudy(LifetimeLoads):
 
 @entry_point
 def fatigue_study(
-    case: Study | Model | OperatingPoints,
+    study: Study | Model | OperatingPoints,
     site: Site | None = None,
     *,
     settings: FatigueSettings | None = None,
-    states: Sequence[LoadCase] | Hindcast | None = None,
+    cases: Sequence[LoadCase] | Hindcast | None = None,
     return_period: float = 50.0,
     hindcast: HindcastSettings | None = None,
     work: Work | None = None,
@@ -97,7 +97,7 @@ def fatigue_study(
 
     Parameters
     ----------
-    case : Study, Model or StudyResults
+    study : Study, Model or StudyResults
         A model has the load cases and `Settings` of its study; the results of `analyse` have their
         own.
     site : Site, optional
@@ -105,7 +105,7 @@ def fatigue_study(
         of the deck.
     settings : FatigueSettings, optional
         S-N curves, sections, design life, and the strength and safety factors of the moorings.
-    states : sequence of LoadCase or Hindcast, optional
+    cases : sequence of LoadCase or Hindcast, optional
         Load cases; without them and without a site those of the study. One that fails is listed in
         `loads.failed` and gives an error alert, and no verdict is then a pass.
     return_period : float
@@ -127,24 +127,24 @@ def fatigue_study(
     --------
     >>> sea = fowtio.SeaState(significant_height=2.0, peak_period=8.0)
     >>> case = fowtio.LoadCase(name="all", wind_speed=11.0, turbulence="B", sea=sea, hours=8766.0)
-    >>> lifetime = fowtio.fatigue_study(fowtio.load("my_study/oc4.fowt"), states=[case])
+    >>> lifetime = fowtio.fatigue_study(fowtio.load("my_study/oc4.fowt"), cases=[case])
     """
     require_type(
-        "case", case, Study | Model | OperatingPoints, "the result of load, build or analyse"
+        "study", study, Study | Model | OperatingPoints, "the result of load, build or analyse"
     )
     require_type("settings", settings, FatigueSettings | None, "fowtio.FatigueSettings")
     settings = settings or FatigueSettings()
-    model, own_cases, numerical = _inputs(build(case) if isinstance(case, Study) else case)
+    model, own_cases, numerical = _inputs(build(study) if isinstance(study, Study) else study)
     settings = _with_section(settings, model)
-    if states is None and site is None:
-        states = own_cases
+    if cases is None and site is None:
+        cases = own_cases
     on_site = site_alerts(model, site) if site else ()
     site = site and replace(site, hub_height=model.structure.hub_height)
     strengths = line_strengths(model.mooring, settings) if model.mooring else ()
     ropes = [line.index for line in strengths if line.is_rope]
     if settings.method == RAINFLOW and not numerical.counted:
         settings = replace(settings, method=numerical.del_method)
-    if isinstance(states, Hindcast):  # its rows have no safety factor, but give extremes
+    if isinstance(cases, Hindcast):  # its rows have no safety factor, but give extremes
         numerical = replace(numerical, all_locked_rotors=True)
     hindcast, over_record = hindcast or HindcastSettings(), None
     sampler = Sampler(
@@ -155,13 +155,13 @@ def fatigue_study(
         ropes=ropes,
         work=work,
     )
-    if isinstance(states, Hindcast):
-        loads, interpolation, over_record = hindcast_loads(sampler, states, hindcast, return_period)
-        found = (*states.alerts, *over_record.alerts)
+    if isinstance(cases, Hindcast):
+        loads, interpolation, over_record = hindcast_loads(sampler, cases, hindcast, return_period)
+        found = (*cases.alerts, *over_record.alerts)
     elif hindcast.limits:
         raise ModelError("the limits of heel and acceleration apply only to a hindcast record")
     else:
-        loads, interpolation, found = _analyse(sampler, site, states, return_period)
+        loads, interpolation, found = _analyse(sampler, site, cases, return_period)
     found += interpolation.alerts if interpolation else ()
     found += within_turbine_data(model, loads.all_cases)[1]
     log.info("damage")
@@ -169,8 +169,8 @@ def fatigue_study(
     notes = merged_notes(loads.alerts)
     if settings.section is None:
         notes = (*notes, _section_note(section))
-    life = loads.take(lambda state: state.design_case in (FATIGUE, FATIGUE_PARKED))
-    severe = loads.take(lambda state: state.design_case == "1.6")
+    life = loads.take(lambda case: case.design_case in (FATIGUE, FATIGUE_PARKED))
+    severe = loads.take(lambda case: case.design_case == "1.6")
     ultimate = None
     if site is not None and life.cases and severe.cases:
         ultimate = ultimate_loads(life, severe, return_period)
@@ -216,7 +216,7 @@ def _inputs(given: Model | OperatingPoints) -> tuple[Model, Sequence[LoadCase], 
         return given.model, given.cases, given.settings
     if given.source is None:
         return given, (), Settings()
-    return given, given.source.study.states, given.source.study.settings
+    return given, given.source.study.cases, given.source.study.settings
 
 
 def _analyse(

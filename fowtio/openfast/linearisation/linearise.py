@@ -98,7 +98,7 @@ class _Request:
 
 @entry_point
 def linearise(
-    case: Study | str | Path,
+    study: Study | str | Path,
     folder: str | Path,
     wind_speeds: Sequence[float] = (),
     *,
@@ -117,7 +117,7 @@ def linearise(
 
     Parameters
     ----------
-    case : Study, str or Path
+    study : Study, str or Path
         A deck (.fst), or a study that names one.
     wind_speeds : sequence of float
         At hub height [m/s]; 0 is standstill without air. By default, 0 and those of the study.
@@ -142,7 +142,8 @@ def linearise(
     >>> made = fowtio.linearise("main.fst", "lin", [0, 8, 12, 18])  # doctest: +SKIP
     >>> fowtio.mbc(made.files).campbell.plot()  # doctest: +SKIP
     """
-    study, folder = case if isinstance(case, Study) else load(case), Path(folder)
+    study = study if isinstance(study, Study) else load(study)
+    folder = Path(folder)
     study.require_deck("a linearisation with OpenFAST")
     tool, model = runs.find_program(program), replace(build(study), current=None)
     assert model.source is not None
@@ -339,7 +340,7 @@ def _write_study(
         rows.append({"wind_speed": speed, "files": f"{name}/{_FILES}", "deck": Path(name, MAIN)})
         case = LoadCase(name=name, wind_speed=speed, turbulence="B" if speed else None, sea=sea)
         states.append(load_case_row(case))
-    values = {"deck": relative_path(deck.path, folder), "linearisations": rows, "states": states}
+    values = {"deck": relative_path(deck.path, folder), "linearisations": rows, "cases": states}
     title = f"Linearisations of {deck.path.name} (fowtio linearise rewrites this file; edit a copy)"
     return write_file(inside(folder, "linearised.fowt"), form_text(STUDY_FILE, title, values))
 

@@ -250,7 +250,7 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
 def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
     """The deck's own load case is expected to give the results of OpenFAST."""
     hydro, source = model.hydro, model.source
-    if source is None or source.study.states or hydro.heading is None or len(hydro.heading) < 2:
+    if source is None or source.study.cases or hydro.heading is None or len(hydro.heading) < 2:
         return
     headings = wave_headings(case.seas)
     if not (np.any(hydro.excitation) and len(headings) and headings_cover(hydro, headings).all()):

@@ -50,7 +50,7 @@ def build_farm(study: Study | str | Path) -> Farm:
     models = {deck: build(replace(study, deck=deck, farm=None)) for deck in decks}
     notes = list[str | Alert](_deck_alerts(layout.deck, models) if layout.deck else ())
     own = {deck: _own_cases(model, layout, notes) for deck, model in models.items()}
-    cases = study.states or next(iter(own.values()))
+    cases = study.cases or next(iter(own.values()))
     if any(differences(cases[0].seas, other[0].seas) for other in own.values()):
         text = (
             "The decks of the floaters have different waves; all floaters get those of the first."
@@ -59,7 +59,7 @@ def build_farm(study: Study | str | Path) -> Farm:
     floaters = []
     for entry in layout.floaters:
         deck = entry.deck or study.deck
-        winds = {} if study.states else {cases[0].name: _operation(own[deck][0])}
+        winds = {} if study.cases else {cases[0].name: _operation(own[deck][0])}
         winds |= dict(_winds(entry, layout.winds, cases))
         place: dict = {"position": (entry.x, entry.y), "heading": entry.heading}
         floaters.append(Floater(name=entry.name, model=models[deck], winds=winds, **place))
@@ -78,19 +78,19 @@ def _winds(
 ) -> Iterator[tuple[str, Operation]]:
     """Yield the load cases in which table NWinds gives a floater its own wind."""
     by_name = {case.name: case for case in cases}
-    for row in (row for row in rows if row.floater == floater.name and row.state in by_name):
+    for row in (row for row in rows if row.floater == floater.name and row.case in by_name):
         values = {key: getattr(row, key) for key in ("wind_speed", "turbulence", "wind_heading")}
-        own = _operation(by_name[row.state])._replace(
+        own = _operation(by_name[row.case])._replace(
             **{key: value for key, value in values.items() if value is not None}
         )
-        yield row.state, own._replace(turbulence=own.turbulence or None)
+        yield row.case, own._replace(turbulence=own.turbulence or None)
 
 
 def _own_cases(model: Model, layout: FarmLayout, notes: list[str | Alert]) -> tuple[LoadCase, ...]:
     """Return the load cases of a floater; FAST.Farm's ambient wind replaces that of its deck."""
     source = model.source
     assert source is not None
-    if source.study.states or not (layout.deck and layout.deck.inflow and source.deck):
+    if source.study.cases or not (layout.deck and layout.deck.inflow and source.deck):
         return source.load_cases
     deck = replace(source.deck, inflow=layout.deck.inflow)
     case, alerts = deck_load_case(deck, model.can_operate, waves=True)

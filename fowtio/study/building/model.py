@@ -155,8 +155,8 @@ def _load_cases(
 ) -> tuple[tuple[LoadCase, ...], list[str | Alert]]:
     """Return the load cases of the study, else that of the deck, else still water; with notes."""
     notes: list[str | Alert] = []
-    if study.states:
-        cases = study.states
+    if study.cases:
+        cases = study.cases
     elif deck is not None:
         case, alerts = deck_load_case(deck, model.can_operate, waves=waves)
         cases = (case,)

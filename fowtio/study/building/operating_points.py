@@ -24,7 +24,7 @@ def assemble_study(
 
     For `speeds` [m/s], see `cases_at_speeds`.
     """
-    model = build(study if cases is None else replace(study, states=tuple(cases)))
+    model = build(study if cases is None else replace(study, cases=tuple(cases)))
     assert model.source is not None
     cases = model.source.load_cases
     if speeds is not None:

@@ -24,6 +24,7 @@ T = TypeVar("T")
 REQUIRED = object()
 _DASHES = (["-"], ["–"])  # between a name and its description
 _RETIRED = ("directlin",)  # names that files of earlier versions may have
+_OLD_COLUMNS = {"state": "case"}  # and their present names
 _END = re.compile(r"\s*END\W*(of\b.*)?$", re.IGNORECASE)
 _HEADING = re.compile(r"(.*?)\s*(?:[\[(]([^\])]*)[\])])?\s*$")  # name and unit of a column
 
@@ -453,14 +454,19 @@ def _rows(table: FormTable, contents: Contents, line: int | None, written: Any) 
             yield row | {"line": at}
 
 
+def _column_name(written: str) -> str:
+    """Present name of a column, in lower case."""
+    return _OLD_COLUMNS.get(written.lower(), written.lower())
+
+
 def _columns(
     table: FormTable, contents: Contents, header: Sequence[str], line: int
 ) -> list[tuple[Value, int]]:
     """Columns of a table with their indices in its rows; none after noting what is wrong."""
-    indices = {name.lower(): k for k, name in enumerate(header)}
+    indices = {_column_name(name): k for k, name in enumerate(header)}
     columns = {c.name.lower(): c for c in table.columns}
     missing = [c for name, c in columns.items() if name not in indices]
-    further = [name for name in header if name.lower() not in columns]
+    further = [name for name in header if _column_name(name) not in columns]
     for name in () if table.further else further:
         if hint := nearest(name, [c.name for c in missing]):
             contents.problem(table.key, f"unknown column {name}; {hint}", line)

@@ -55,7 +55,7 @@ def with_turbine(
     try:
         model = replace(model, aerodynamics=read_aerodynamics(deck) if deck else None)
     except FormatError as error:
-        if (deck and deck.aerodynamics) or any(case.parked for case in study.states):
+        if (deck and deck.aerodynamics) or any(case.parked for case in study.cases):
             notes.append(f"AeroDyn's blades and tower are not used: {error}")
     controller, table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController)

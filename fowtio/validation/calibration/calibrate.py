@@ -141,7 +141,7 @@ def _names(row: Row) -> list[str]:
     """The names by which a row can be chosen."""
     files = [Path(file).name for file in row.files]
     if isinstance(row, Reference):
-        return [row.state, *files]
+        return [row.case, *files]
     return ["decays", *files] if row.channel.lower().startswith("ptfm") else files
 
 
@@ -181,7 +181,7 @@ def _observation(assembly: OperatingPoints, row: Row) -> Observation | None:
         return DecayObservation(compare_decay(assembly, row))
     if is_frequency_table(row.files[0], row.sheet):
         return None
-    (result,) = solve_cases(assembly, [assembly.named_case(row.state)])
+    (result,) = solve_cases(assembly, [assembly.named_case(row.case)])
     found = RecordObservation(row, reference_records(row, result), result)
     excited = WAVE not in found.records.origins or is_excited(result, found.records)
     return found if excited and found.channels else None
@@ -251,7 +251,7 @@ def _changes(
     after: OperatingPoints,
 ) -> Iterator[Change]:
     for row, own in zip(rows, found, strict=True):
-        title = row.state if isinstance(row, Reference) else row.title
+        title = row.case if isinstance(row, Reference) else row.title
         pairs = zip(own.statistics(before), own.statistics(after), strict=True) if own else ()
         for old, new in pairs:
             yield Change(title, row.use, *old, new.model)

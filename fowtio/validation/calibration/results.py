@@ -128,7 +128,10 @@ class Calibration:
     def fitted_cases(self) -> list[Case]:
         """The calibration cases with the checks of σ, period and damping of the fitted channels."""
         found = self.validation
-        every, cases = [c.case for c in found.comparisons] + [d.case for d in found.decays], []
+        every, cases = (
+            [c.evidence for c in found.comparisons] + [d.evidence for d in found.decays],
+            [],
+        )
         for k, names in self.fitted_channels.items():
             own = (c for c in every[k].checks if c.channel in names and c.stage != REPLAY)
             checks = tuple(c for c in own if c.quantity in ("std", "period", "damping"))
@@ -180,8 +183,8 @@ class Calibration:
             text = f"The fit is poor with {zero} at zero; negative damping is not allowed."
             remedy = "Fit the drag of the members, or look for a missing excitation."
             found.append(Alert(severity=WARNING, code="zero_damping", message=text, remedy=remedy))
-        fitted = {r.state for k, r in enumerate(self.study.references) if k in self.fitted_channels}
-        if windy := [c.name for c in self.study.states if c.name in fitted and c.turbulence]:
+        fitted = {r.case for k, r in enumerate(self.study.references) if k in self.fitted_channels}
+        if windy := [c.name for c in self.study.cases if c.name in fitted and c.turbulence]:
             text = f"Errors of the wind loads in {', '.join(windy)} enter the coefficients."
             remedy = "The intervals may be too narrow; prefer tests without wind."
             found.append(

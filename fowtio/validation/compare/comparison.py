@@ -30,7 +30,7 @@ _CONDITIONS = (  # name, unit, largest relative and absolute difference without 
 def compare(
     paths: Sequence[str | Path] | Mapping[str, str | Path | StudyResults],
     *,
-    state: str | None = None,
+    case: str | None = None,
     discard: float | None = None,
 ) -> Comparison:
     """Compare studies, decks, results, time series and spectra of other programs.
@@ -39,7 +39,7 @@ def compare(
     ----------
     paths : sequence of path, or mapping of label to path or StudyResults
         At least two; the first one is the reference.
-    state : str, optional
+    case : str, optional
         Compare this load case only. By default all load cases whose names the studies share; beside
         a time series or RAFT's spectra, the load case with the most similar sea and wind.
     discard : float, optional
@@ -53,7 +53,7 @@ def compare(
     Examples
     --------
     >>> decks = {"MAP++": "my_study/input/oc4.fst", "MoorDyn": "my_study/input/moordyn.fst"}
-    >>> fowtio.compare(decks).states[0].plot.rao("PtfmSurge")
+    >>> fowtio.compare(decks).cases[0].plot.rao("PtfmSurge")
     """
     if len(paths) < 2:
         raise ModelError("a comparison needs at least two studies or files")
@@ -61,22 +61,22 @@ def compare(
         for path in paths:
             require_type("a source", path, str | Path, "a path; pass results as {label: results}")
         paths = dict(zip(unique_labels(paths), paths, strict=True))
-    named = _references(paths.values(), state)
+    named = _references(paths.values(), case)
     sources = tuple(
         read_source(item, label, discard=discard, reference=named.get(str(item)))
         for label, item in zip(map(str, paths), paths.values(), strict=True)
     )
-    cases = tuple(_cases(sources, state))
-    found = Comparison(sources=sources, states=cases, alerts=tuple(_alerts(sources, cases)))
+    cases = tuple(_cases(sources, case))
+    found = Comparison(sources=sources, cases=cases, alerts=tuple(_alerts(sources, cases)))
     return replace(found, tables=tuple(all_tables(found)))
 
 
-def _references(items: Iterable[object], state: str | None) -> dict[str, Reference]:
+def _references(items: Iterable[object], case: str | None) -> dict[str, Reference]:
     """Return, by path, the row of a compared study that says how a compared file was recorded."""
     paths = {str(item): Path(item).resolve() for item in items if isinstance(item, str | Path)}
     rows = [r for p in paths.values() if p.suffix.lower() == ".fowt" for r in load(p).references]
     found: dict[str, Reference] = {}
-    for row in sorted(rows, key=lambda row: row.state != state):
+    for row in sorted(rows, key=lambda row: row.case != case):
         files = {file.resolve() for file in row.files}
         found = {key: row for key, path in paths.items() if path in files} | found
     return found
@@ -86,13 +86,13 @@ def _cases(sources: Sequence[ComparedSource], wanted: str | None) -> list[CaseCo
     """Return the load cases that belong together."""
     named = [s for s in sources if s.named_cases]
     shared = [
-        side.state
+        side.case
         for side in (named[0].sides if named else ())
-        if all(side.state in {other.state for other in s.sides} for s in named)
+        if all(side.case in {other.case for other in s.sides} for s in named)
     ]
     if wanted is not None:
         for source in named:
-            names = [side.state for side in source.sides]
+            names = [side.case for side in source.sides]
             if wanted not in names:
                 raise ModelError(
                     f"{source.path}: no load case {wanted!r}; there are {', '.join(names)}"
@@ -101,13 +101,13 @@ def _cases(sources: Sequence[ComparedSource], wanted: str | None) -> list[CaseCo
     elif len(named) < len(sources) or not shared:
         record = next((s for s in sources if not s.named_cases), sources[0]).sides[0]
         sides = tuple(min(s.sides, key=lambda side: _distance(side, record)) for s in sources)
-        name = ", ".join(dict.fromkeys(s.state for s in sides))
+        name = ", ".join(dict.fromkeys(s.case for s in sides))
         return [CaseComparison(name=name, sides=sides)]
     return [
         CaseComparison(
             name=name,
             sides=tuple(
-                next((side for side in s.sides if side.state == name), s.sides[0]) for s in sources
+                next((side for side in s.sides if side.case == name), s.sides[0]) for s in sources
             ),
         )
         for name in shared

@@ -41,8 +41,8 @@ _MAIN = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "NcIMUTAxs", "TwrBsMy
 def source_table(comparison: Comparison) -> Table:
     """Return what is compared, with sea and wind of every load case."""
     rows = [
-        (source.label, source.kind, side.state, side.wind_speed, side.wave_height, side.wave_period)
-        for case in comparison.states
+        (source.label, source.kind, side.case, side.wind_speed, side.wave_height, side.wave_period)
+        for case in comparison.cases
         for source, side in zip(comparison.sources, case.sides, strict=True)
     ]
     names = ("Source", "Kind", "Load case")
@@ -110,7 +110,7 @@ def case_table(
         for label, side in zip(comparison.labels, case.sides, strict=True)
     )
     return Table(
-        name=f"state_{slug(case.name)}",
+        name=f"case_{slug(case.name)}",
         title=f"Statistics, {case.name}",
         columns=_columns("Quantity", comparison.labels, ROW, Column(name="Unit")),
         rows=tuple(rows),
@@ -150,7 +150,7 @@ def _with_differences(values: Sequence[float | None], scale: float = 0.0) -> lis
 def drawings(comparison: Comparison) -> Iterator[Drawing]:
     """Yield transfer functions and spectra of every load case, a line for each source."""
 
-    for case in comparison.states:
+    for case in comparison.cases:
         transfers = [side.transfer for side in case.sides if side.transfer is not None]
         if len(transfers) > 1:
             yield Drawing(
@@ -176,7 +176,7 @@ def comparison_document(comparison: Comparison, options: Sequence[str] = ()) -> 
     The terminal shows the natural periods and the main channels.
     """
     sources = [source_table(comparison), period_table(comparison)]
-    tables = {case.name: case_table(comparison, case) for case in comparison.states}
+    tables = {case.name: case_table(comparison, case) for case in comparison.cases}
     paths = [source.path for source in comparison.sources]
     relative = [os.path.relpath(path, paths[0].parent) for path in paths]
     notes = [Bullets(source.label, source.notes) for source in comparison.sources]
@@ -206,7 +206,7 @@ def comparison_document(comparison: Comparison, options: Sequence[str] = ()) -> 
 def all_tables(comparison: Comparison) -> list[Table]:
     """Return sources, natural periods and the main channels of every load case."""
     found = [source_table(comparison), period_table(comparison)]
-    found += [case_table(comparison, s, _main_channels(s), _SHOWN) for s in comparison.states]
+    found += [case_table(comparison, s, _main_channels(s), _SHOWN) for s in comparison.cases]
     return [table for table in found if table is not None]
 
 
@@ -238,11 +238,11 @@ def _data(comparison: Comparison) -> dict:
                 for name in dict.fromkeys(n for side in case.sides for n in side.names)
             },
         }
-        for case in comparison.states
+        for case in comparison.cases
     }
     units = {
         n: u
-        for s in comparison.states
+        for s in comparison.cases
         for d in s.sides
         for n, u in zip(d.names, d.units, strict=True)
     }

@@ -51,7 +51,7 @@ class Comparison:
     """
 
     sources: tuple[ComparedSource, ...]
-    states: tuple[CaseComparison, ...]
+    cases: tuple[CaseComparison, ...]
     alerts: tuple[Alert, ...]
     tables: tuple[Table, ...] = ()
 

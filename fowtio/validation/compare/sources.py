@@ -66,7 +66,7 @@ class Side:
         Transfer functions to the waves and to the wind.
     """
 
-    state: str
+    case: str
     wave_height: float | None
     wave_period: float | None
     wind_speed: float | None
@@ -218,7 +218,7 @@ def _of_case(data: xr.Dataset, label: str) -> Side:
     heading = int(np.argmax(waves.max(axis=1)))
     to_wave = data.channel_to_wave.values[heading]
     return Side(
-        state=str(data.state.values),
+        case=str(data.state.values),
         **_sea(omega, waves.sum(axis=0)),
         wind_speed=float(data.state_wind_speed),
         names=names,
@@ -265,7 +265,7 @@ def _of_series(series: Record, label: str, discard: float | None) -> Side:
     rao = np.where(found.coherence > _COHERENT, found.coherent_rao, np.nan)[1:]
     waves = wave is not None and np.any(wave)
     return Side(
-        state=Path(series.source).stem,
+        case=Path(series.source).stem,
         **(_sea(omega, density) if waves else _Sea(wave_height=None, wave_period=None)),
         wind_speed=None if wind is None else float(wind.mean()),
         names=names,
@@ -299,7 +299,7 @@ def _of_spectra(table: FrequencyTable, label: str) -> Side:
     wave = np.where(energy, sea, np.nan)[:, None]
     figures = {"std": found.std, "equivalent": found.equivalent}
     return Side(
-        state=Path(table.source).stem,
+        case=Path(table.source).stem,
         **(_sea(table.omega, sea) if sea.any() else _Sea(wave_height=None, wave_period=None)),
         wind_speed=None,
         names=names,

@@ -153,7 +153,7 @@ def reference_records(
     wanted, waves = units | ROTOR | _INPUTS, _propagation(reference, result, findings)
     sources = reference.files if sources is None else sources
     if not sources:
-        raise ValueError(f"the reference of {reference.state!r} has neither files nor time series")
+        raise ValueError(f"the reference of {reference.case!r} has neither files nor time series")
     each = [read_record(source, reference, wanted, waves) for source in sources]
     step = _common_step(each, findings)
     each, start = [r.at_step(step) for r in each], round(reference.discard / step)
@@ -248,7 +248,7 @@ def _check_scale(
     expected = 2 * np.pi / np.interp(energy[-1] / 2, energy, result.omega)
     if not 0.5 < period / expected < 2:
         raise ModelError(
-            f"{text}, but load case {reference.state} has {4 * np.sqrt(energy[-1]):.3g} m and"
+            f"{text}, but load case {reference.case} has {4 * np.sqrt(energy[-1]):.3g} m and"
             f" {expected:.3g} s. Check the unit of time and FroudeScale in table NRef; the periods"
             f" suggest a scale near {reference.scale * (expected / period) ** 2:.3g}"
         )

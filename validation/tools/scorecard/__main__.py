@@ -75,7 +75,7 @@ def references(
     """Run OpenFAST for the seeds that are not stored yet, and store their statistics."""
     out, program, failures = output_folder(out, "references"), find_program(None), []
     for name, study in find_studies(folder).items():
-        for case in study.states if study.deck else ():
+        for case in study.cases if study.deck else ():
             print(f"{name}/{case.name}", flush=True)
             try:
                 with progress_line():

@@ -77,7 +77,7 @@ def draw_load_cases(seed: int = SEED) -> dict[str, list[dict[str, Any]]]:
 
 def study_text(floater: str, deck: Path, seed: int = SEED) -> str:
     """Return the study file of a floater: its deck and load cases, with default settings."""
-    values = {"deck": deck, "states": draw_load_cases(seed)[floater]}
+    values = {"deck": deck, "cases": draw_load_cases(seed)[floater]}
     return form_text(STUDY_FILE, f"Scorecard: {floater}, load cases of seed {seed}", values)
 
 

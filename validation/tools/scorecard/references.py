@@ -59,7 +59,7 @@ def read_reference(study: Study, case: LoadCase) -> xr.Dataset:
     ModelError
         There is no reference, or the deck or the load case has changed since it was made.
     """
-    records = [(f, r.discard) for r in study.references if r.state == case.name for f in r.files]
+    records = [(f, r.discard) for r in study.references if r.case == case.name for f in r.files]
     if records:
         return join_seeds([reduce_record(read_timeseries(f), case, t) for f, t in records])
     path = reference_path(study, case)

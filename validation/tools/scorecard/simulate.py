@@ -74,7 +74,7 @@ def complete_reference(
     folder = work_folder(folder, floater)
     plan = reference_plan(floater, case, stored, seeds)
     plan = replace(plan, duration=duration or plan.duration)
-    _, runs = write_runs(replace(study, states=(case,)), folder, plan)
+    _, runs = write_runs(replace(study, cases=(case,)), folder, plan)
     for library in runs[0].libraries:
         log.warning(f"OpenFAST loads {library.path}")
     run_all(runs, folder, program, jobs=jobs)
