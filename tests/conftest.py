@@ -269,7 +269,7 @@ def small_study(tmp_path):
     its own.
     """
     text = (OC4.parent / "sites" / "tuscany.opt").read_text()
-    rows = text[text.index("7            NFrequencies") : text.index("------- DESIGN VARIABLES")]
+    rows = text[text.index("! At equal ratios") : text.index("------- DESIGN VARIABLES")]
     text = (
         text.replace(rows, BANDS)
         .replace("200         4  ", "8           3  ")

@@ -184,13 +184,8 @@ def small_study(text: str) -> str:
         if not re.match(r'(white_noise|storm) |(0|8|11\.4|14|18|24)(\.0)? +"linea', line)
     ]
     text = "\n".join(kept) + "\nEND of study\n"
-    for old, new in (
-        ("7 +NLin", "1  NLin"),
-        ("3 +NStates", "1  NStates"),
-        ("400 +NFreq", "60  NFreq"),
-    ):
-        text, count = re.subn(f"(?m)^{old}", new, text)
-        assert count == 1, old
+    text, count = re.subn("(?m)^400 +NFreq", "60  NFreq", text)
+    assert count == 1
     return text
 
 

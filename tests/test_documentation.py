@@ -220,7 +220,7 @@ def own_files(my_study, oc4_folder, tmp_path_factory):
     (own / "wamit").mkdir()
     for file in (ROOT / "validation/oc3_spar/input/hydro").iterdir():
         shutil.copy(file, own / "wamit" / f"hull{file.suffix}")
-    (own / "tests.fowt").write_text(_block("calibrate", "NDecay"), encoding="utf-8")
+    (own / "tests.fowt").write_text(_block("calibrate", "DECAY TESTS"), encoding="utf-8")
     for name in ("heave1", "pitch1", "pitch2"):
         decay = _at_model_scale(own / f"decay_{name[:-1]}.outb", 50)
         decay.to_csv(own / f"{name}.csv", index=False)

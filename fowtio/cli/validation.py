@@ -109,7 +109,9 @@ def validate(
 )
 @presented
 def calibrate(
-    study: Annotated[Path, typer.Argument(help="study file (.fowt) with table NDecay or NRef")],
+    study: Annotated[
+        Path, typer.Argument(help="study file (.fowt) with table DECAY TESTS or REFERENCES")
+    ],
     out: Annotated[Path | None, folder_option("results/NAME_calibration")] = None,
     on: Annotated[
         list[str] | None,
@@ -121,8 +123,8 @@ def calibrate(
     fit: Annotated[
         list[str] | None,
         option(
-            "coefficient as NAME:OF, also several times; default: table NCoef, else AddBLin and "
-            "AddBQuad of the recorded motions"
+            "coefficient as NAME:OF, also several times; default: table COEFFICIENTS, else "
+            "AddBLin and AddBQuad of the recorded motions"
         ),
     ] = None,
     figures: FIGURES = True,

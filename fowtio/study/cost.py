@@ -135,7 +135,7 @@ COST_FILE = Form(
         "SITE AND MOORING": entries(CostFile) + _LINES,
         "FABRICATION AND PRICES": _PLATES + _PRICES,
         "ENERGY": _FINANCE,
-        "DESIGNS": (FormTable("NDesigns", "designs", "designs", _DESIGNS),),
+        "DESIGNS": (FormTable("NDesigns", "designs", "DESIGNS", _DESIGNS),),
     },
 )
 

@@ -19,7 +19,7 @@ _SAME_PLACE = 1.0  # m between two floaters
 
 @dataclass(frozen=True, kw_only=True)
 class FloaterEntry:
-    """A row of table NFloaters."""
+    """A row of table FLOATERS."""
 
     name: str = entry("Floater", TEXT, "name; row N is TurbineN in the shared moorings")
     x: float = entry("X", number("m"), "position of its origin")
@@ -33,7 +33,7 @@ class FloaterEntry:
 
 @dataclass(frozen=True, kw_only=True)
 class WindEntry:
-    """A row of table NWinds; None keeps the value of the load case."""
+    """A row of table WINDS; None keeps the value of the load case."""
 
     case: str = entry("Case", TEXT, "name of the load case")
     floater: str = entry("Floater", TEXT, "name of the floater")
@@ -61,8 +61,8 @@ class FarmLayout:
 
 FARM = (
     Value("SharedMooring", "shared_mooring", FILE, "MoorDyn file of several floaters", None),
-    FormTable("NFloaters", "floaters", "floaters of a farm", entries(FloaterEntry)),
-    FormTable("NWinds", "winds", "winds of single turbines of a farm", entries(WindEntry)),
+    FormTable("NFloaters", "floaters", "FLOATERS", entries(FloaterEntry)),
+    FormTable("NWinds", "winds", "WINDS", entries(WindEntry)),
 )
 
 
@@ -85,13 +85,15 @@ def read_layout(contents: Contents) -> FarmLayout | None:
     mooring, deck = contents["shared_mooring"], None
     if path is not None and path.suffix.lower() == FARM_SUFFIX:
         if floaters:
-            contents.problem("floaters", "the FAST.Farm deck has the positions; remove NFloaters")
+            contents.problem(
+                "floaters", "the FAST.Farm deck has the positions; remove table FLOATERS"
+            )
         placed, path = deck_layout(path), None
         floaters, mooring, deck = placed.floaters, mooring or placed.mooring, placed.deck
     if not floaters:
-        for key, name in (("shared_mooring", "SharedMooring"), ("winds", "NWinds")):
+        for key, name in (("shared_mooring", "SharedMooring"), ("winds", "table WINDS")):
             if contents[key] and contents.sound("floaters", "deck"):
-                contents.problem(key, f"{name} needs floaters: add table NFloaters")
+                contents.problem(key, f"{name} needs floaters: add table FLOATERS")
         return None
     contents.values["deck"] = path or floaters[0].deck
     _check_floaters(contents, floaters)
@@ -117,7 +119,7 @@ def _check_winds(contents: Contents, winds: Sequence[WindEntry], names: Sequence
     cases, seen = dict.fromkeys(row["name"] for row in contents["cases"]), set()
     for wind in winds:
         if wind.case not in cases and contents.sound("cases"):
-            text = f"no load case {wind.case!r}; table NStates has {', '.join(cases) or 'none'}"
+            text = f"no load case {wind.case!r}; table LOAD CASES has {', '.join(cases) or 'none'}"
             contents.problem("winds", text, wind.line)
         if wind.floater not in names and contents.sound("floaters"):
             text = f"no floater {wind.floater!r}; the floaters are {', '.join(names)}"

@@ -38,7 +38,7 @@ _CONTROLLER_KEPT = (
 )
 _CONTROLLER_REPLACED = (
     "the deck's controller is not used: rotor speed and blade pitch are held as linearised, unless"
-    " you remove the table of NLin"
+    " you remove the table LINEARISATIONS"
 )
 
 
@@ -138,9 +138,11 @@ def find_linearisations(
         files, speed = tuple(groups[pattern]), _header_speed(groups[pattern][0])
         if speed is None and unknown:
             entries.append(LinearisationEntry(wind_speed=np.nan, files=files))
-            notes.append(f"{pattern}: its header has no wind speed; give it in NLin and NStates")
+            notes.append(f"{pattern}: its header has no wind speed; give it in both tables")
         elif speed is None:
-            notes.append(f"{pattern}: left out, its header has no wind speed; add its row to NLin")
+            notes.append(
+                f"{pattern}: left out, its header has no wind speed; add its row to LINEARISATIONS"
+            )
         elif any(abs(speed - entry.wind_speed) < SAME_SPEED for entry in entries):
             notes.append(f"{pattern}: left out, another linearisation is at {speed:g} m/s too")
         else:

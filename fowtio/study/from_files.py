@@ -57,7 +57,7 @@ def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, l
         study = Study(path=path, title="", hydro=hydro, parts=parts, linearisations=entries)
         return {problem.text.split()[0]: problem.text for problem in missing_inputs(study, files)}
 
-    if (needed := missing()).keys() & {"EDFile", "TowerHt", "NLin"}:
+    if (needed := missing()).keys() & {"EDFile", "TowerHt", "LINEARISATIONS"}:
         found["elastodyn"] = _chosen("EDFile", formats, (ELASTODYN,), notes)
         needed = missing()
     in_wind = [entry.files[0] for entry in entries if entry.wind_speed != 0]
@@ -73,9 +73,11 @@ def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, l
         notes.append("the generator is free; to close the loop, name a DISCON.IN as ControllerFile")
     write_file(path, _text(location.resolve().name, values, entries, needed, optional, path.parent))
     notes.append("all load cases have Hs 2 m and Tp 8 s; change them")
-    notes.append("the platform has no viscous damping yet; give NMembers, AddBQuad or AddBLin")
+    notes.append(
+        "the platform has no viscous damping yet; give table DRAG MEMBERS, AddBQuad or AddBLin"
+    )
     if records := [file for file, kind in formats.items() if kind is OPENFAST_OUT]:
-        notes.append(f"to validate against records such as {records[0]}, add table NRef")
+        notes.append(f"to validate against records such as {records[0]}, add table REFERENCES")
     return path, [*notes, *needed.values()]
 
 

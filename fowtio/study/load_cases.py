@@ -130,7 +130,7 @@ _COLUMNS = (
         "Spectrum",
         "spectrum",
         _SPECTRUM,
-        "wave spectrum; deck: the deck's sea; reference: as recorded (NRef)",
+        "wave spectrum; deck: the deck's sea; reference: as recorded (REFERENCES)",
         "jonswap",
     ),
     Value("Hs", "significant_height", number("m", minimum=0), "significant wave height", None),
@@ -224,7 +224,7 @@ _LOAD_CASE = (
     ),
     Value("DLC", "design_case", TEXT, "design load case that the row belongs to", ""),
 )
-LOAD_CASES = FormTable("NStates", "cases", "load cases", (*_COLUMNS, *_LOAD_CASE))
+LOAD_CASES = FormTable("NStates", "cases", "LOAD CASES", (*_COLUMNS, *_LOAD_CASE))
 DESIGN_LOAD_CASES = replace(
     LOAD_CASES,
     columns=(
@@ -271,7 +271,9 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
 def _row_sea(row: dict[str, Any], band: tuple[float, float]) -> SeaState:
     spectrum = row["spectrum"]
     if spectrum == FROM_REFERENCE:
-        raise ValueError("the spectrum 'reference' needs time series in table NRef of a study")
+        raise ValueError(
+            "the spectrum 'reference' needs time series in table REFERENCES of a study"
+        )
     if isinstance(spectrum, dict):
         sea = {"kind": "table", **spectrum}
     else:

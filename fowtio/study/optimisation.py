@@ -290,23 +290,21 @@ OPTIMISATION_FILE = Form(
     sections={
         "SYSTEM": entries(OptimisationStudy) + _FURTHER + NOISE_BAND,
         "LOAD CASES": (DESIGN_LOAD_CASES,),
-        "FREQUENCIES": (
-            FormTable("NFrequencies", "bands", "frequency bands", entries(FrequencyBand)),
-        ),
+        "FREQUENCIES": (FormTable("NFrequencies", "bands", "FREQUENCIES", entries(FrequencyBand)),),
         "DESIGN VARIABLES": (
-            FormTable("NVariables", "spaces", "variables", _VARIABLES, minimum=1),
+            FormTable("NVariables", "spaces", "DESIGN VARIABLES", _VARIABLES, minimum=1),
         ),
         "CONSTRAINTS": (
             FormTable(
-                "NConstraints", "constraints", "constraints", (*entries(ConstraintEntry), _LIMITS)
+                "NConstraints", "constraints", "CONSTRAINTS", (*entries(ConstraintEntry), _LIMITS)
             ),
         ),
-        "STAGES": (FormTable("NStages", "stages", "searches", entries(Stage), minimum=1),),
+        "STAGES": (FormTable("NStages", "stages", "STAGES", entries(Stage), minimum=1),),
         "PUBLISHED": (
             FormTable(
                 "NPublished",
                 "published",
-                "published designs for validation/scripts/published_designs.py",
+                "PUBLISHED DESIGNS",
                 entries(Published) + _DESIGN,
                 further=number(),
             ),
@@ -393,7 +391,7 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
             text = f"parametric semisubmersibles carry {TURBINES[0]}; give a HullFile for others"
             contents.problem("turbine", text)
         return dict.fromkeys(DIMENSIONS, (None, "m"))
-    for key, name in (("bands", "NFrequencies"), ("published", "NPublished")):
+    for key, name in (("bands", "table FREQUENCIES"), ("published", "table PUBLISHED DESIGNS")):
         if contents[key]:
             text = f"{name} is for parametric semisubmersibles; leave it out with a HullFile"
             contents.problem(key, text)
@@ -440,7 +438,7 @@ def _load_cases(contents: Contents) -> tuple[LoadCase, ...]:
     """Read the load cases, and refuse inflow that has no effect on the turbine's matrices."""
     cases = parse_load_cases(contents)
     if not cases and contents.sound("cases"):
-        contents.problem("cases", "the file names no load cases (NStates)")
+        contents.problem("cases", "the file names no load cases")
     for case in () if contents["hull"] else cases:
         if case.parked is None and (case.yaw_error or (case.shear and case.wind_speed)):
             text = "without a HullFile, an operating turbine has neither Shear nor a YawError"

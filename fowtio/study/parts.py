@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.study.forms.form import Contents, FormTable, Value, entries, entry
+from fowtio.study.forms.form import Contents, FormTable, Value, entries, entry, label
 from fowtio.study.forms.kinds import FILE, FLAG, TEXT, Kind, choice, number, numbers
 from model.conventions import PLATFORM_DOFS
 from model.hydro.strip.members import FaceDrag, Joint, Members, StripMember
@@ -60,7 +60,7 @@ _KIND = choice(DAMPING + DRAG)
 
 @dataclass(frozen=True)
 class Coefficient:
-    """A damping or drag coefficient that a study sets and `calibrate` fits: a row of table NCoef.
+    """A damping or drag coefficient that table COEFFICIENTS sets and `calibrate` fits.
 
     Attributes
     ----------
@@ -125,9 +125,7 @@ class Coefficient:
         return units.get(self.kind, "--")[self.targets[0] in PLATFORM_DOFS[3:]]
 
 
-COEFFICIENTS = FormTable(
-    "NCoef", "coefficients", "damping and drag coefficients", entries(Coefficient)
-)
+COEFFICIENTS = FormTable("NCoef", "coefficients", "COEFFICIENTS", entries(Coefficient))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -171,13 +169,15 @@ class Parts:
         items: list[Value | FormTable] = [*entries(Parts), MEMBERS]
         if any(c.value is not None for c in self.coefficients):
             items.append(COEFFICIENTS)
-        return [i.name for i in items if getattr(self, i.key) is not None and i.key != "tower_tube"]
+        return [
+            label(i) for i in items if getattr(self, i.key) is not None and i.key != "tower_tube"
+        ]
 
 
 MEMBERS = FormTable(
     "NMembers",
     "members",
-    "members with Morison drag",
+    "DRAG MEMBERS",
     (
         Value("Name", "name", TEXT, "name of the member"),
         *(

@@ -61,7 +61,7 @@ class Tolerance:
 
 @dataclass(frozen=True, kw_only=True)
 class Reference(RecordSetup):
-    """Time series, spectra or RAOs that a load case is compared with: a row of table NRef.
+    """Time series, spectra or RAOs that a load case is compared with: a row of table REFERENCES.
 
     The keywords `channels`, `scale`, `density_ratio`, `window`, `zero`, `sensor`, `probe` and
     `sheet` say how the files were recorded, like the columns of that table.
@@ -90,7 +90,7 @@ class Reference(RecordSetup):
     tolerance: float = entry(
         "Tolerance",
         number("%", minimum=0),
-        "allowed error of RAO, mean and σ, plus 5 for the DEL, unless NTol gives others",
+        "allowed error of RAO, mean and σ, plus 5 for the DEL, unless TOLERANCES gives others",
         0.1,
     )
     use: str = entry("Use", _USE, _USE_HELP, VALIDATION)
@@ -113,7 +113,7 @@ class Reference(RecordSetup):
 
 @dataclass(frozen=True, kw_only=True)
 class DecayReference(RecordSetup):
-    """Free decay that the model is compared with: a row of table NDecay."""
+    """Free decay that the model is compared with: a row of table DECAY TESTS."""
 
     channel: str = entry("Channel", TEXT, "channel that decays")
     file: Path = entry("DecayFile", FILE, "time series of the decay")
@@ -121,7 +121,7 @@ class DecayReference(RecordSetup):
     tolerance: float = entry("Tolerance", number("%"), "largest error of the period", 0.05)
     damping_tolerance: float | None = entry(
         "DampingTol", _OR_NONE, "largest error of the damping ratio; -: not evaluated", 0.2
-    )  # 20 % of the damping change a resonant σ by 10 %, the default tolerance of table NRef
+    )  # 20 % of the damping change a resonant σ by 10 %, the default tolerance of table REFERENCES
     use: str = entry("Use", _USE, _USE_HELP, VALIDATION)
     line: int = 0
 
@@ -194,17 +194,10 @@ _CHANNELS = (
 )
 _CASE = Value("Case", "case", TEXT, "load case, or a pattern with *")
 REFERENCE_TABLES = (
-    FormTable(
-        "NRef",
-        "references",
-        "reference time series",
-        (_NAME, _FILES, *_OTHERS, *_RECORDING, *_PROBE),
-    ),
-    FormTable("NTol", "tolerances", "tolerances by channel", (_CASE, *entries(Tolerance))),
-    FormTable(
-        "NDecay", "decays", "free decays in still water", entries(DecayReference) + _RECORDING
-    ),
-    FormTable("NChan", "channels", "names of channels in the reference files", _CHANNELS),
+    FormTable("NRef", "references", "REFERENCES", (_NAME, _FILES, *_OTHERS, *_RECORDING, *_PROBE)),
+    FormTable("NTol", "tolerances", "TOLERANCES", (_CASE, *entries(Tolerance))),
+    FormTable("NDecay", "decays", "DECAY TESTS", entries(DecayReference) + _RECORDING),
+    FormTable("NChan", "channels", "CHANNELS", _CHANNELS),
 )
 
 
@@ -282,7 +275,7 @@ def _giving_spectrum(reference: Reference, cases: tuple[dict, ...]) -> Reference
     if any(len(w) < MIN_SAMPLES or np.ptp(w) == 0 for w in waves):
         raise ValueError(
             f"the spectrum 'reference' needs {MIN_SAMPLES} or more samples of waves after Discard."
-            f" Assign {WAVE} in table NChan to one of {', '.join(each[0].names_in_file[:20])}"
+            f" Assign {WAVE} in table CHANNELS to one of {', '.join(each[0].names_in_file[:20])}"
         )
     rows[0]["spectrum"] = dict(zip(("omega", "spectrum"), wave_spectrum(waves, step), strict=True))
     return replace(reference, gives_spectrum=True)

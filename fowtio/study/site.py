@@ -110,13 +110,9 @@ SITE_FILE = Form(
     sections={
         "SITE": entries(Site),
         "JOINT DISTRIBUTION": (
-            FormTable(
-                "NPar", "parameters", "the parameters of the distribution", _PARAMETERS, minimum=1
-            ),
+            FormTable("NPar", "parameters", "JOINT DISTRIBUTION", _PARAMETERS, minimum=1),
         ),
-        "DIRECTIONS": (
-            FormTable("NDir", "directions", "directions of waves and wind", _DIRECTIONS),
-        ),
+        "DIRECTIONS": (FormTable("NDir", "directions", "DIRECTIONS", _DIRECTIONS),),
     },
 )
 

@@ -327,9 +327,9 @@ class Study:
         """Raise ModelError for a farm."""
         if self.farm is not None:
             raise ModelError(
-                f"{self.path} describes a farm (NFloaters or a FAST.Farm deck), but this needs a "
-                "single floater. Only fowtio run, modes and check take a farm, and in Python "
-                "fowtio.build_farm and fowtio.analyse_farm."
+                f"{self.path} describes a farm (table FLOATERS or a FAST.Farm deck), but this "
+                "needs a single floater. Only fowtio run, modes and check take a farm, and in "
+                "Python fowtio.build_farm and fowtio.analyse_farm."
             )
 
     def require_deck(self, purpose: str) -> Path:
@@ -435,7 +435,7 @@ _PERIODS = (
     Value("Mode", "mode", choice(PLATFORM_DOFS + TOWER_MODES), "degree of freedom"),
     Value("Period", "period", number("s", above=0), "natural period"),
 )
-_LINEARISATIONS = FormTable("NLin", "linearisations", "linearisations", entries(LinearisationEntry))
+_LINEARISATIONS = FormTable("NLin", "linearisations", "LINEARISATIONS", entries(LinearisationEntry))
 STUDY_FILE = Form(
     what="study file",
     title="FOWTIO STUDY FILE",
@@ -453,7 +453,7 @@ STUDY_FILE = Form(
         "FARM": FARM,
         "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
         "PUBLISHED NATURAL PERIODS": (
-            FormTable("NPub", "published", "published periods", _PERIODS),
+            FormTable("NPub", "published", "PUBLISHED PERIODS", _PERIODS),
         ),
         "REFERENCES": REFERENCE_TABLES,
         "REPORT": entries(Commission),

@@ -134,7 +134,7 @@ def validate(
         found = compare_table(prediction, reference, sources[0])
     else:
         raise ModelError(
-            f"{reference.case}: give each table of spectra or RAOs its own row in NRef"
+            f"{reference.case}: give each table of spectra or RAOs its own row in REFERENCES"
         )
     alerts = concerning(loads_alerts(assembly.model, [prediction]), [reference.case])
     if has_errors(alerts):

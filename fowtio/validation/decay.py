@@ -145,14 +145,14 @@ def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayCom
         present = shorten(", ".join(series.names_in_file), 200)
         raise ModelError(
             f"{series.source} has no channel {channel}; it has {present}. Assign one of them in"
-            f' the study:\n1  NChan\nChannel  NameInFile\n{channel}  "NAME"'
+            f' the study:\n--- CHANNELS ---\nChannel  NameInFile\n{channel}  "NAME"'
         )
     motion = series.values[channel]
     natural = 2 * np.pi / point.modes.frequency[point.modes.names.index(dof)]
     try:
         fit = free_decay(series.time, motion, natural)
     except ValueError as error:
-        remedy = "Check Channel, Window and FroudeScale in table NDecay"
+        remedy = "Check Channel, Window and FroudeScale in table DECAY TESTS"
         raise ModelError(f"{series.source}: {error}. {remedy}") from None
     amplitude = np.linspace(0.0, abs(fit.start), AMPLITUDES)
     decay = channel_decay(point, channel, amplitude)

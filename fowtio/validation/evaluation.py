@@ -93,7 +93,8 @@ def negligible_quantities(
 ) -> tuple[set[tuple[str, str]], dict[str, float]]:
     """Return `criteria.negligible`, and the `criteria.small_difference` by channel.
 
-    If table NTol names a channel exactly, its σ is never negligible and every difference matters.
+    If table TOLERANCES names a channel exactly, its σ is never negligible and every difference
+    matters.
     """
     found, hub_height = prediction.statistics, prediction.model.structure.hub_height
     mean, std = dict.fromkeys(found.names, 0.0), dict(zip(found.names, found.std, strict=True))

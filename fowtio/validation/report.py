@@ -111,8 +111,8 @@ def _summary(study: StudyValidation, cases: Sequence[Case]) -> Iterator[Block]:
         yield from comparison.tables
     if names := ", ".join(dict.fromkeys(n for c in study.comparisons for n in c.unmatched)):
         yield (
-            f"Channels of the files that are not compared: {shorten(names, 300)}. Table NChan can"
-            " assign them, if the model has that output or degree of freedom."
+            f"Channels of the files that are not compared: {shorten(names, 300)}. Table CHANNELS"
+            " can assign them, if the model has that output or degree of freedom."
         )
     yield tables.decay_table(study.decays)
     yield tables.findings(cases)

@@ -79,7 +79,7 @@ def validate_study(study: Study, *, quadratic_drag: bool = True) -> StudyValidat
     """
     study.require_one_floater()
     if not study.references and not study.decays:
-        text = "the study names no reference time series (table NRef)"
+        text = "the study names no reference time series (table REFERENCES)"
         raise CaseError([Problem(text, study.path)])
     assembly = assemble_study(study)
     for reference in study.references:

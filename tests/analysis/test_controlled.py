@@ -107,7 +107,7 @@ WindSpeed  LinFiles                                            LinDeck
 def linearised(oc4_folder, tmp_path_factory):
     """The study with OpenFAST's linearisations of the turbine, whose generator turns freely."""
     text = (oc4_folder / "oc4_operating.fowt").read_text()
-    text = text.replace("--- SEA AND WIND", LINEARISATIONS[23:] + "--- SEA AND WIND", 1)
+    text = text.replace("--- LOAD CASES", LINEARISATIONS[23:] + "--- LOAD CASES", 1)
     text = re.sub(r'"(input|linearisation|reference)/', rf'"{oc4_folder.as_posix()}/\1/', text)
     path = tmp_path_factory.mktemp("linearised") / "study.fowt"
     path.write_text(text)

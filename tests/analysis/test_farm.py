@@ -230,7 +230,7 @@ def test_the_ambient_wind_of_the_farm_replaces_that_of_the_turbines(folder):
 
 def test_a_deck_that_turns_a_floater_is_refused(folder):
     change(folder.parent / "oc4_deepcwind/input/ElastoDyn.dat", "0   PtfmYaw ", "180   PtfmYaw ")
-    with pytest.raises(fowtio.FormatError, match=r"(?s)PtfmYaw.*Heading in table NFloaters"):
+    with pytest.raises(fowtio.FormatError, match=r"(?s)PtfmYaw.*Heading in table FLOATERS"):
         fowtio.build_farm(folder / "input/pair.fstf")
 
 
@@ -265,7 +265,7 @@ def test_other_commands_refuse_a_farm(cli, command, tmp_path, monkeypatch):
         ("west     0", "we.st    0", "only letters"),
         ("storm  east", "storm  north", "no floater 'north'"),
         ("storm  east", "gale   east", "no load case 'gale'"),
-        ("turbine.fst", "pair.fstf", "remove NFloaters"),
+        ("turbine.fst", "pair.fstf", "remove table FLOATERS"),
     ],
 )
 def test_wrong_tables_are_refused(folder, old, new, message):

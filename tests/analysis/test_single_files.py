@@ -243,7 +243,7 @@ def test_reference_point_shifts_the_turbine(study):
 @pytest.mark.parametrize(
     ("values", "rows", "message"),
     [
-        ({}, [], "HydroFile.*MooringFile.*PtfmMass.*PtfmCM.*PtfmIner.*NLin is missing"),
+        ({}, [], "HydroFile.*MooringFile.*PtfmMass.*PtfmCM.*PtfmIner.*LINEARISATIONS is missing"),
         (FLOATER | {"PtfmMass": 3.85e6}, [WHOLE], "not that of the study"),  # without ballast
         (FLOATER | {"PtfmMass": 1.34e7}, [WHOLE], "tower-base loads"),
         (FLOATER | {"PtfmCM": "0 0 -13.0"}, [WHOLE], "not that of the study"),
@@ -409,7 +409,7 @@ def test_init_asks_for_a_wind_speed_that_the_files_do_not_state(tmp_path, cli):
     text = path.read_text()
     assert re.search(r"UNKNOWN +rated.lin", text)
     assert {"WtrDpth", "HydroVolume"} <= set(re.findall(r'"DEFAULT" +(\w+)', text))
-    assert cli("check", path).err.count("WindSpeed is 'UNKNOWN'") == 2  # in NLin and NStates
+    assert cli("check", path).err.count("WindSpeed is 'UNKNOWN'") == 2  # in both tables
 
 
 def test_tower_and_blade_files_are_found_beside_an_edfile_but_not_in_a_deck(study, tmp_path):

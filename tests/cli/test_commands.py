@@ -350,9 +350,8 @@ def one_reference(oc4_folder, folder, tolerance):
     text = (oc4_folder / "oc4.fowt").read_text()
     assert "wn7_s*" in text
     assert "2000     2.0" in text
-    rows, count = re.subn(r"^white_noise +\S+ +[\d.]+ +- +\S+\n", "", text, flags=re.MULTILINE)
-    assert (count, "14               NTol" in rows) == (6, True)
-    text = rows.replace("14               NTol", "8                NTol")
+    text, count = re.subn(r"^white_noise +\S+ +[\d.]+ +- +\S+\n", "", text, flags=re.MULTILINE)
+    assert count == 6
     study = folder / "one.fowt"
     study.write_text(
         text.replace("wn7_s*", "wn7_s1").replace("2000     2.0", f"2000     {tolerance}")

@@ -34,14 +34,14 @@ FORM = Form(
             FormTable(
                 "NCrew",
                 "crew",
-                "sailors",
+                "CREW",
                 (
                     Value("Name", "name", TEXT, "name"),
                     Value("Share", "share", number("%", minimum=0, maximum=100), "share"),
                     Value("Duties", "duties", WORDS, "duties", None),
                 ),
             ),
-            FormTable("NSails", "sails", "sails", (Value("Area", "area", number("m2")),), number()),
+            FormTable("NSails", "sails", "SAILS", (Value("Area", "area", number("m2")),), number()),
         ),
     },
 )
@@ -89,6 +89,34 @@ def test_a_line_after_a_table_needs_no_comment_or_rule(read, after):
     boat = read(TEXT_OF_ALL.replace("1     NSails  - directly below the table", after))
     boat.raise_problems()
     assert [len(boat.values[name]) for name in ("crew", "sails")] == [2, 1]
+
+
+@pytest.mark.parametrize("above", ["", "! the sailors", "NCrew", "NCrew - sailors"])
+def test_tables_need_no_number_of_rows(read, above):
+    text = TEXT_OF_ALL.replace("2     NCrew   - sailors", above)
+    text = text.replace("1     NSails  - directly below the table", "------- ANY TITLE")
+    boat = read(text + "The name of the boat is not decided.\n")
+    boat.raise_problems()
+    assert boat.values == read(TEXT_OF_ALL).values
+
+
+def test_a_table_without_a_count_is_recognised_despite_a_misspelt_column(read):
+    boat = read("--- BOAT FILE\n\n3 Length\nSahre Name Duties\n7 Anne -\n")
+    assert [(p.line, p.text) for p in boat.problems] == [
+        (4, "unknown column Sahre; did you mean Share?")
+    ]
+
+
+def test_a_study_of_version_0_4_has_counts_and_the_column_state(oc4_folder, tmp_path):
+    present = (oc4_folder / "oc4.fowt").read_text()
+    old = present.replace("\nCase ", "\nState").replace("\nName ", "\n3 NStates - rows\nName ")
+    assert (old.count("\nState"), old.count("NStates")) == (2, 1)
+    for part in ("input", "linearisation", "reference"):
+        (tmp_path / part).symlink_to(oc4_folder / part)
+    (tmp_path / "old.fowt").write_text(old)
+    study = fowtio.load(tmp_path / "old.fowt")
+    assert [case.name for case in study.cases] == ["white_noise", "operating", "storm"]
+    assert [row.case for row in study.references] == ["white_noise", "operating", "operating"]
 
 
 def test_values_and_tables_are_read_in_si(read, tmp_path):
@@ -141,12 +169,12 @@ def test_empty_tables_with_and_without_rules(read, crew, between):
         ('"Bermudan"', "sloup", 6, "expected one of bermudan, sloop, none; did you mean sloop?"),
         ("A.DXF", "b.dxf", 7, "b.dxf does not exist"),
         ("0.5, 1 2.5", '"0.5 1 x"', 8, "Stations is '0.5 1 x', expected numbers"),
-        ("2     NCrew", "3     NCrew", 10, "NCrew is 3, but the table has 2 rows"),
-        ("2     NCrew", "1     NCrew", 15, "a row more than NCrew = 1 says"),
+        ("2     NCrew", "3     NCrew", 10, "table CREW has 2 rows, but NCrew is 3"),
+        ("2     NCrew", "1     NCrew", 10, "table CREW has 2 rows, but NCrew is 1"),
         ("2     NCrew", "two   NCrew", 10, "NCrew is 'two', expected a whole number"),
         ("Share  Name", "Sahre  Name", 11, "unknown column Sahre; did you mean Share?"),
         ("Duties", "Dutties", 11, "unknown column Dutties; did you mean Duties?"),
-        ("Share  Name", "Part  Name", 11, "the table of NCrew has no column Share"),
+        ("Share  Name", "Part  Name", 11, "table CREW has no column Share"),
         ("\n93     deck          -", "\n93", 15, "a row of 1 values under 3 columns"),
         ("\n93 ", "\n930", 15, "Share is 930, expected a number from 0 to 100"),
         ("20     2", "20     x", 18, "Reefs is 'x', expected a number"),
@@ -225,7 +253,7 @@ def test_reference_page_names_everything():
     page = reference_page(FORM)
     assert "| Length | number above 0 (m) | required | length over all |" in page
     assert "| Share | number from 0 to 100 (%) | required | share |" in page
-    assert "`NCrew`" in page
+    assert "`CREW`" in page
 
 
 def test_a_study_with_an_entry_of_an_earlier_version_is_still_read(trial, caplog):

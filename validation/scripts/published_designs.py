@@ -1,4 +1,4 @@
-"""The published designs of an optimisation file (table NPublished), recomputed.
+"""The published designs of an optimisation file (table PUBLISHED DESIGNS), recomputed.
 
     python validation/scripts/published_designs.py STUDY FOLDER
 

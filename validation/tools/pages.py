@@ -48,7 +48,7 @@ def reference_page(form: Form) -> str:
         columns = _markdown(
             ("column", "value", "default", "meaning"), [_reference_row(c) for c in table.columns]
         )
-        parts.append(f"Table of {table.help}, below `{table.name}`:\n\n{columns}")
+        parts.append(f"Table `{table.title}`:\n\n{columns}")
     return "\n\n".join(parts) + "\n"
 
 

@@ -95,7 +95,7 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
             more = f" Further alerts of this kind: {len(others)}." if others else ""
             remedy = first.remedy
             if "FreqFile" in remedy and design.settings.frequencies:
-                remedy = "If these channels matter, extend or refine the bands of NFrequencies."
+                remedy = "If these channels matter, extend or refine the bands of FREQUENCIES."
             alerts.append(
                 replace(first, message=f"Stage {name}: {first.message}{more}", remedy=remedy)
             )

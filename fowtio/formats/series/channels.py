@@ -130,7 +130,7 @@ def file_channels(
     for name, unit in units.items():
         if (row := find_channel(name, present, given)) is None:
             names = filter(None, (_instance(r.channel, r.name, name) for r in given))
-            text = "the file has no column {!r}, which table NChan names"
+            text = "the file has no column {!r}, which table CHANNELS names"
             findings += [ChannelFinding(NOTE, name, text.format(wanted)) for wanted in names]
             continue
         written = series.unit(row.name)
@@ -142,7 +142,9 @@ def file_channels(
         found[name] = FileChannel(row.name, row.unit or written, factor)
         own = channel_unit(written)
         if own and own[0] and not isclose(abs(factor), own[1], rel_tol=1e-3):
-            text = f"the file gives {written}, but table NChan sets the factor {factor:g} to {unit}"
+            text = (
+                f"the file gives {written}, but table CHANNELS sets the factor {factor:g} to {unit}"
+            )
             findings.append(ChannelFinding(NOTE, row.name, text))
     if problems:
         raise unit_error(series.source, problems)
@@ -166,7 +168,7 @@ def unit_error(source: str, problems: Sequence[str]) -> FormatError:
     """Return the error for channels without a usable unit."""
     hint = (
         f"{'; '.join(problems)}. Write the unit in the heading, as in 'Surge (m)', or give Unit or"
-        " Factor in table NChan of the study"
+        " Factor in table CHANNELS of the study"
     )
     return FormatError(source, expected="a unit for every compared channel", hint=hint)
 

@@ -220,7 +220,7 @@ def _at_reference_point(
     lacking = [n for k, n in enumerate(names[3:]) if lever[k, present].any() and n not in values]
     if lacking:
         expected = f"{', '.join(lacking)}, to transfer the motions of Sensor to the reference point"
-        raise FormatError(source, expected=expected, hint="Name these channels in table NChan")
+        raise FormatError(source, expected=expected, hint="Name these channels in table CHANNELS")
     rotation = np.column_stack(np.broadcast_arrays(*(values.get(n, 0.0) for n in names[3:])))
     shift = displacement_by(rotation, sensor)
     return {names[k]: values[names[k]] - shift[:, k] for k in present}

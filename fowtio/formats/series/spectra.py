@@ -92,7 +92,7 @@ def read_frequency_table(
     if problems:
         raise unit_error(table.source, problems)
     if not origins.keys() - {WAVE}:
-        found, hint = ", ".join(table.names), "Assign the columns in table NChan"
+        found, hint = ", ".join(table.names), "Assign the columns in table CHANNELS"
         raise FormatError(table.source, None, "channels of the model", found, hint)
     return FrequencyTable(
         source=table.source,

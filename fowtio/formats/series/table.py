@@ -38,7 +38,7 @@ def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSe
     index, seconds = (lower.index(time.lower()), seconds) if time.lower() in lower else (None, 0.0)
     index = _time_column(table) if index is None else index
     if index is None and not table.names[0].isdigit():
-        hint = "Name it 'Time (s)', or give its name for the channel Time in table NChan"
+        hint = "Name it 'Time (s)', or give its name for the channel Time in table CHANNELS"
         raise FormatError(table.source, None, "a time column", ", ".join(table.names), hint)
     index, notes = index or 0, list(table.notes)
     dimension, factor = channel_unit(table.units[index]) or ("unknown", 1.0)

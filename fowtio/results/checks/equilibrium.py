@@ -111,7 +111,7 @@ def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     "lowest_wind",
     "published_period",
     WARNING,
-    "Check mass and stiffness of this mode, and its row in table NPub.",
+    "Check mass and stiffness of this mode, and its row in table PUBLISHED PERIODS.",
 )
 def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """The reference studies are within 8 % of what is published, which holds without wind."""

@@ -105,7 +105,7 @@ def _omissions(
         code="wakes",
         message="Wakes are not modelled: each turbine has the wind that is given for it, and its"
         " turbulence is independent of that at the others.",
-        remedy="Give turbines in a wake their wind speed and turbulence in table NWinds.",
+        remedy="Give turbines in a wake their wind speed and turbulence in table WINDS.",
         states=tuple(dict.fromkeys(operating)),
     )
     yield Alert(

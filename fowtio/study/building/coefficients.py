@@ -1,4 +1,4 @@
-"""The effect of a study's table NCoef on the damping matrices and the members."""
+"""The effect of a study's table COEFFICIENTS on the damping matrices and the members."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def coefficient_problems(
     rows: Sequence[Coefficient], members: Members, path: Path
 ) -> Iterator[Problem]:
     """Yield the names that match no member, and the rows that overlap."""
-    known = ", ".join(members.names) or "none; add them in table NMembers"
+    known = ", ".join(members.names) or "none; add them in table DRAG MEMBERS"
     for row in rows:
         if unknown := [t for t in row.targets if not _terms(replace(row, of=t), members)]:
             what = "rectangular member" if row.kind in _SIDES else "member"
@@ -97,7 +97,7 @@ def damping_fields(model: Model, rows: Sequence[Coefficient]) -> dict[str, Any]:
     fields: dict[str, Any] = {}
     if linear:
         old = _additional(model)
-        source = ", ".join(filter(None, (old.source, "table NCoef")))
+        source = ", ".join(filter(None, (old.source, "table COEFFICIENTS")))
         damping = _with_diagonal(old.damping, linear, 1)
         fields["additional"] = replace(old, damping=damping, source=source)
     if quadratic:

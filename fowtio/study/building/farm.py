@@ -45,7 +45,7 @@ def build_farm(study: Study | str | Path) -> Farm:
     """
     study = study if isinstance(study, Study) else load(study)
     if (layout := study.farm) is None:
-        raise ModelError(f"{study.path} has no table of floaters (NFloaters); use fowtio.build")
+        raise ModelError(f"{study.path} has no table FLOATERS; use fowtio.build")
     decks = dict.fromkeys(entry.deck or study.deck for entry in layout.floaters)
     models = {deck: build(replace(study, deck=deck, farm=None)) for deck in decks}
     notes = list[str | Alert](_deck_alerts(layout.deck, models) if layout.deck else ())
@@ -76,7 +76,7 @@ def _operation(case: LoadCase) -> Operation:
 def _winds(
     floater: FloaterEntry, rows: Sequence[WindEntry], cases: Sequence[LoadCase]
 ) -> Iterator[tuple[str, Operation]]:
-    """Yield the load cases in which table NWinds gives a floater its own wind."""
+    """Yield the load cases in which table WINDS gives a floater its own wind."""
     by_name = {case.name: case for case in cases}
     for row in (row for row in rows if row.floater == floater.name and row.case in by_name):
         values = {key: getattr(row, key) for key in ("wind_speed", "turbulence", "wind_heading")}
@@ -108,7 +108,7 @@ def _deck_alerts(deck: FarmDeck, models: Mapping[Path | None, Model]) -> Iterato
         if abs(degrees(remainder(np.radians(yaw), tau))) > _MAX_INITIAL_YAW:
             hint = (
                 f"To turn a floater, set PtfmYaw, NacYaw and PtfmRefY of {path} to 0, and give its "
-                "Heading in table NFloaters of a study"
+                "Heading in table FLOATERS of a study"
             )
             line = elastodyn.line("PtfmYaw")
             raise FormatError(elastodyn.path, line, "PtfmYaw near 0", f"{yaw:g}", hint)
@@ -123,7 +123,7 @@ def _deck_alerts(deck: FarmDeck, models: Mapping[Path | None, Model]) -> Iterato
         yield _alert(
             f"The ambient wind of {name} comes from a precursor simulation (Mod_AmbWind), which is "
             "not read. Without load cases, each turbine has the wind of its own deck.",
-            "Give the wind in the tables NStates and NWinds of a study.",
+            "Give the wind in the tables LOAD CASES and WINDS of a study.",
         )
     if deck.super_controller:
         yield _alert(f"The super controller of {name} (UseSC) is not modelled.", "")

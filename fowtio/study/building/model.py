@@ -67,7 +67,7 @@ def build(study: Study) -> Model:
 
 
 def with_coefficients(model: Model, study: Study) -> Model:
-    """Return the model of a study from that of the same study without table NCoef.
+    """Return the model of a study from that of the same study without table COEFFICIENTS.
 
     Raises
     ------
@@ -84,7 +84,7 @@ def with_coefficients(model: Model, study: Study) -> Model:
         surface = _surface_drag(model, study, source.deck, members)
         model = replace(model, drag=drag_members(members, model.density), surface_drag=surface)
     values = ", ".join(f"{c.name} = {c.value:.4g}" for c in rows if c.value is not None)
-    notes = (*source.notes, f"table NCoef sets {values}") if values else source.notes
+    notes = (*source.notes, f"table COEFFICIENTS sets {values}") if values else source.notes
     source = replace(source, study=study, members=members, original=model, notes=notes)
     return replace(model, source=source)
 
@@ -164,7 +164,7 @@ def _load_cases(
     else:
         still = SeaState(kind="still")
         cases = (LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=still),)
-        notes.append("the study has no load cases (NStates): the water is still")
+        notes.append("the study has no load cases: the water is still")
     if not waves:
         notes.append("no exciting forces (is the .3 file missing?): the water is still")
     return cases, notes

@@ -1,7 +1,7 @@
 """Forms of fowtio's input files: one description gives reader, checks, writer and reference page.
 
 The text form is that of OpenFAST's input files: lines `value  Name  - description`, and tables
-below the number of their rows. Hull files are TOML; the same forms check them.
+that are recognised by their column names. Hull files are TOML; the same forms check them.
 """
 
 from __future__ import annotations
@@ -21,6 +21,7 @@ from fowtio.resources import case_folder
 from fowtio.study.forms.kinds import Kind, nearest, number
 
 T = TypeVar("T")
+_Line = tuple[int, list[str]]  # its number and its cells
 REQUIRED = object()
 _DASHES = (["-"], ["–"])  # between a name and its description
 _RETIRED = ("directlin",)  # names that files of earlier versions may have
@@ -87,14 +88,16 @@ def defaults_of(declared: Callable, *values: Value) -> tuple[Value, ...]:
 
 @dataclass(frozen=True)
 class FormTable:
-    """Table of a file, named by the number of its rows.
+    """Table of a file. It begins with the names of its columns and ends at the next rule.
 
     Attributes
     ----------
     name : str
-        Name of the number of rows in the file.
+        Name of the optional number of rows, on a line above the table.
     key : str
         Name of the rows in the program.
+    title : str
+        Name of the table in messages, and in the rule above it.
     further : Kind, optional
         Type of columns beyond these, whose names the user chooses.
     minimum : int
@@ -103,10 +106,15 @@ class FormTable:
 
     name: str
     key: str
-    help: str
+    title: str
     columns: tuple[Value, ...]
     further: Kind | None = None
     minimum: int = 0
+
+
+def label(item: Value | FormTable) -> str:
+    """What a value or table is called in messages."""
+    return item.name if isinstance(item, Value) else f"table {item.title}"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -269,7 +277,7 @@ def read_form(form: Form, name: str | Path) -> Contents:
     return contents
 
 
-def read_table(form: Form, path: Path, rows: Sequence[tuple[int, list[str]]]) -> Contents:
+def read_table(form: Form, path: Path, rows: Sequence[_Line]) -> Contents:
     """Contents of a table in a file of its own.
 
     Parameters
@@ -301,7 +309,7 @@ def read_table(form: Form, path: Path, rows: Sequence[tuple[int, list[str]]]) ->
             contents.problem(table.key, text, line)
         names.append(name if column else "")  # the other columns are checked all the same
     table_rows = [(line, names), *rows[1:]]
-    _take(form, contents, {table.name.lower(): (line, (str(len(rows) - 1), table_rows))})
+    _take(form, contents, {table.name.lower(): (line, (None, table_rows))})
     contents.raise_problems()
     return contents
 
@@ -352,16 +360,21 @@ def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tupl
     while line <= len(lines):
         text, rows = lines[line - 1], []
         ended = ended or text.upper().startswith("END")  # what follows may be notes
-        named = None if is_rule(text) else named_value(tokens(text))
+        cells = [] if is_rule(text) else tokens(text)
+        named = named_value(cells)
         item = items.get(named[1].lower()) if named else None
-        if named and item is not None:
-            written: Any = " ".join(map(unquote, named[0]))
-            if isinstance(item, FormTable):
-                rows = list(_table_lines(lines, line, items))
-                written = (written, rows)
+        written: Any = " ".join(map(unquote, named[0])) if named else ""
+        if isinstance(item, FormTable):
+            rows = list(_table_lines(lines, line, items))
+            written = (written or None, rows)
+        elif table := _headed_table(form, tokens(text.split("!")[0])):
+            item = table
+            rows = list(_table_lines(lines, line - 1, items))
+            written = (None, rows)
+        if item is not None:
             first, known = given.setdefault(item.name.lower(), (line, written))
             if known != written:
-                words = f"{item.name} is given twice, here and in line {first}"
+                words = f"{label(item)} is given twice, here and in line {first}"
                 contents.problem(item.key, words, line)
         elif named and named[1].lower() in _RETIRED:
             log.warning(f"{contents.path}, line {line}: {named[1]} is no longer used; delete it.")
@@ -371,15 +384,32 @@ def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tupl
     return given
 
 
-def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[tuple[int, list]]:
-    """Line number and cells of the lines below a count, up to a rule, the end or a named value."""
+def _headed_table(form: Form, cells: Sequence[str]) -> FormTable | None:
+    """The table whose column names a line holds, if any; some of them may be misspelt."""
+    names = {_column_name(cell) for cell in cells}
+
+    def matches(table: FormTable) -> int:
+        return len(names & {column.name.lower() for column in table.columns})
+
+    tables = [item for item in form.items().values() if isinstance(item, FormTable)]
+    table = max(tables, key=matches, default=None)
+    if table is None:
+        return None
+    # Where users name further columns, those may outnumber the known ones.
+    needed = len(table.columns) if table.further and len(names) > len(table.columns) else len(names)
+    return table if 2 * matches(table) > needed else None
+
+
+def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_Line]:
+    """Line number and cells of the lines of a table, up to a rule, the end or a named value."""
     width = 0  # of the heading
     for i in range(start, len(lines)):
         if is_comment(lines[i]) or not lines[i].strip():
             continue
         cells = tokens(lines[i].split("!")[0])
         named = named_value(cells)
-        if is_rule(lines[i]) or _END.match(lines[i]):
+        # Older files may have any words after END, directly below the rows that they count.
+        if is_rule(lines[i]) or _END.match(lines[i]) or (cells[0] == "END" and len(cells) != width):
             return
         if named and (item := names.get(named[1].lower())):
             described = cells[len(named[0]) + 1 :][:1] in _DASHES
@@ -424,26 +454,30 @@ def _value(item: Value, contents: Contents, key: str, line: int | None, written:
     return default
 
 
+def split_table(lines: Sequence[_Line]) -> tuple[Sequence[_Line], Sequence[_Line]]:
+    """The lines of a table's column names and optional units, and those of its rows."""
+    has_units = len(lines) > 1 and lines[1][1][0].startswith("(")
+    first = 2 if has_units else 1
+    return lines[:first], lines[first:]
+
+
 def _rows(table: FormTable, contents: Contents, line: int | None, written: Any) -> Iterator[dict]:
     """Rows of a table by key, each with its line; rows with a problem are left out."""
-    text, lines = written or ("0", [])
-    size = Value(table.name, table.key, number(whole=True, minimum=table.minimum))
-    count = _value(size, contents, table.key, line, text) or 0
-    heading = [cells for _, cells in lines[:2]]
-    has_units = len(heading) > 1 and heading[1][0].startswith("(")
-    rows: list[tuple[int, list[str]]] = lines[1 + has_units :]
-    if len(rows) < count:
-        words = f"{table.name} is {count}, but the table has {len(rows)} rows"
-        contents.problem(table.key, words, line)
-    if len(rows) > count and not rows[count][1][0].upper().startswith("END"):
-        words = f"a row more than {table.name} = {count} says; change {table.name} or remove it"
-        contents.problem(table.key, words, rows[count][0])
-    columns = _columns(table, contents, heading[0], lines[0][0]) if rows and count else []
-    for at, cells in rows[:count] if columns else []:
-        if len(cells) < len(heading[0]):
-            words = (
-                f"a row of {len(cells)} values under {len(heading[0])} columns; write - for none"
-            )
+    stated, lines = written or (None, [])
+    heading, rows = split_table(lines)
+    size = Value(table.name, table.key, number(whole=True, minimum=0), default=None)
+    count = _value(size, contents, table.key, line, stated)
+    words = f"table {table.title} has {len(rows)} rows"
+    if count not in (None, len(rows)):
+        advice = "that line is optional and can be deleted"
+        contents.problem(table.key, f"{words}, but {table.name} is {count}; {advice}", line)
+    elif len(rows) < table.minimum:
+        contents.problem(table.key, f"{words}, expected {table.minimum} or more", line)
+    header = heading[0][1] if rows else []
+    columns = _columns(table, contents, header, heading[0][0]) if rows else []
+    for at, cells in rows if columns else []:
+        if len(cells) < len(header):
+            words = f"a row of {len(cells)} values under {len(header)} columns; write - for none"
             contents.problem(table.key, words, at)
             continue
         known, row = len(contents.problems), {}
@@ -472,7 +506,7 @@ def _columns(
             contents.problem(table.key, f"unknown column {name}; {hint}", line)
             return []
     if names := [c.name for c in missing if c.default is REQUIRED]:
-        text = f"the table of {table.name} has no column {', '.join(names)}"
+        text = f"table {table.title} has no column {', '.join(names)}"
         contents.problem(table.key, text, line)
         return []
     chosen = [Value(n, n, table.further, default=None) for n in further if table.further]

@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.formats.openfast.edit import relative_path
-from fowtio.formats.openfast.input import TOKEN, unquote
+from fowtio.formats.openfast.input import TOKEN, is_rule, unquote
 from fowtio.formats.text import read_lines
-from fowtio.study.forms.form import Contents, Form, FormTable, Value, scan
+from fowtio.study.forms.form import Contents, Form, FormTable, Value, scan, split_table
 
 
 def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
@@ -30,10 +30,11 @@ def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
     lines = [_rule(form.title), title]
     for section, items in form.sections.items():
         chosen = [item for item in items if item.key in values]
-        lines += [_rule(section)] if chosen else []
+        if chosen and isinstance(chosen[0], Value):
+            lines.append(_rule(section))
         for item in chosen:
             if isinstance(item, FormTable):
-                lines += _table(item, values[item.key])
+                lines += [_rule(item.title), *_table(item, values[item.key])]
             else:
                 text = _written(item, values[item.key], "DEFAULT", quote=True)
                 lines.append(_line(text, item.name, item.help, item.kind.unit))
@@ -83,23 +84,26 @@ class EditedFile:
 
     def with_table(self, table: FormTable, rows: Sequence[Mapping], comments: Sequence[str]) -> str:
         """Return the text with a table replaced, or added below the title."""
-        count, *body = _table(table, rows)
-        new, start, end = [count, *(f"! {text}" for text in comments), *body], 2, 2
+        new = [_rule(table.title), *(f"! {text}" for text in comments), *_table(table, rows)]
+        start = end = 2
         if found := self._given.get(table.name.lower()):
             _, heading, old = self._table(table.name.lower())
-            start, end = found[0] - 1, max([found[0], *heading, *(line for line, _ in old)])
+            start = found[0] - 1
+            end = max([found[0], *heading, *(line for line, _ in old)])
+            while start > 2 and is_rule(self._lines[start - 1]):  # its old title and comments
+                start -= 1
         else:
-            new = [_rule(table.help.upper()), *new, "-" * 80]
+            new.append("-" * 80)
         kept = [(k, text) for k, text in enumerate(self._lines, 1) if k not in self._removed]
         before, after = [t for k, t in kept if k <= start], [t for k, t in kept if k > end]
         return "\n".join([*before, *new, *after, ""])
 
-    def _table(self, name: str) -> tuple[list[str], list[int], list[tuple[int, list[str]]]]:
+    def _table(self, name: str) -> tuple[list[str], list[int], Sequence[tuple[int, list[str]]]]:
         """Column names, the lines of names and units, and line and cells of each row."""
-        count, lines = self._given.get(name, (0, ("0", [])))[1]
-        first = 1 + (len(lines) > 1 and lines[1][1][0].startswith("("))
-        header = [cell.lower() for _, cells in lines[:1] for cell in cells]
-        return header, [line for line, _ in lines[:first]], lines[first:][: int(float(count))]
+        _, (_, lines) = self._given.get(name, (0, (None, [])))
+        heading, rows = split_table(lines)
+        header = [cell.lower() for _, cells in heading[:1] for cell in cells]
+        return header, [line for line, _ in heading], rows
 
     def _set(self, line: int, index: int, text: str) -> None:
         old = self._lines[line - 1]
@@ -123,12 +127,9 @@ def _written(item: Value, value: Any, blank: str, *, quote: bool) -> str:
 
 
 def _table(table: FormTable, rows: Sequence[Mapping[str, Any]]) -> list[str]:
-    """Lines of a table: number of rows, names and units of the columns, aligned rows."""
+    """Lines of a table: names and units of the columns, aligned rows."""
     columns = [c for c in table.columns if any(c.key in row for row in rows) or not rows]
     cells = [[c.name for c in columns], [f"({c.kind.unit or '-'})" for c in columns]]
     cells += [[_written(c, row.get(c.key), "-", quote=False) for c in columns] for row in rows]
     widths = [max(len(row[k]) for row in cells) + 2 for k in range(len(columns))]
-    return [
-        _line(str(len(rows)), table.name, f"rows of the table of {table.help}"),
-        *("".join(c.ljust(w) for c, w in zip(row, widths, strict=True)).rstrip() for row in cells),
-    ]
+    return ["".join(map(str.ljust, row, widths)).rstrip() for row in cells]

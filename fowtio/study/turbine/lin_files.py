@@ -144,8 +144,8 @@ def entry_records(entry: LinearisationEntry) -> list[Linearisation]:
                 record.source,
                 expected=f"a linearisation at {entry.wind_speed:g} m/s, as in the study",
                 found=f"{speed:g} m/s in its header",
-                hint="Change WindSpeed or LinFiles in the table of NLin. With wind shear, RefHt of"
-                " InflowWind must be the hub height",
+                hint="Change WindSpeed or LinFiles in table LINEARISATIONS. With wind shear,"
+                " RefHt of InflowWind must be the hub height",
             )
         if abs(record.rotor_speed - first.rotor_speed) > SPEED_TOLERANCE * first.rotor_speed:
             name = Path(first.source).name

@@ -549,7 +549,7 @@ class LinearisedTurbine:
             f"{TOWER_BASE_LOADS[0]} and {TOWER_BASE_LOADS[4]} among the outputs",
             "RotThrust among the outputs and, if the blades are flexible, CalcStdy True",
         )
-        remedy = f"Give Thrust in table NLin, or linearise with {outputs}"
+        remedy = f"Give Thrust in table LINEARISATIONS, or linearise with {outputs}"
         if not files.links(FAST7) or np.isnan(thrust):
             raise ValueError(f"Thrust is missing: {files.name} does not determine it. {remedy}")
         text = (
@@ -659,7 +659,7 @@ class LinearisedTurbine:
                 yield files.warning(
                     f"the thrust is {thrust / 1e3:.3g} kN, but at {turbine.wind_speed:g} m/s its"
                     f" derivatives give {expected / 1e3:.3g} kN",
-                    "Check WindSpeed in table NLin.",
+                    "Check WindSpeed in table LINEARISATIONS.",
                 )
         elif files.shear and turbine.wind_force[0] > (1 + WIND_RTOL) * self._damping[0, 0]:
             yield files.warning(

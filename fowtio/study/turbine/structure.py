@@ -176,7 +176,9 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
     if study.parts.elastodyn or len(unknown) < len(files):
         return
     if not files:
-        yield Problem("NLin is missing: the table of the turbine's linearisation files", study.path)
+        yield Problem(
+            "LINEARISATIONS is missing: the table of the turbine's linearisation files", study.path
+        )
         return
     reference = _reference(files)
     known = PLATFORM_DOFS + reference.inputs.modes if reference else ()
@@ -198,7 +200,7 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
 
 
 def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
-    """Yield the columns of table NLin that files with a rigid tower cannot do without."""
+    """Yield the columns of table LINEARISATIONS that files with a rigid tower cannot do without."""
     parked = any(row.entry.wind_speed == 0 for row in files)
     for row in (row for row in files if not (row.inputs.modes or row.inputs.complete)):
         entry = row.entry

@@ -50,12 +50,12 @@ def calibrate(
     Parameters
     ----------
     study : Study, str or Path
-        With table NDecay or NRef.
+        With table DECAY TESTS or REFERENCES.
     on : sequence of str
         Load cases, file names or "decays" to fit to; * stands for any text. By default the rows
         whose Use is calibration, else the decays of the platform, else the first reference.
     fit : sequence of Coefficient or str
-        Such as "AddBQuad:surge,sway" or "Cd:column*". By default the rows of table NCoef, else
+        Such as "AddBQuad:surge,sway" or "Cd:column*". By default table COEFFICIENTS, else
         AddBLin and AddBQuad of the recorded platform motions.
 
     Raises
@@ -149,7 +149,7 @@ def _chosen_rows(study: Study, on: Sequence[str]) -> list[int]:
     """The indices of the calibration cases among `_rows`."""
     names = [_names(row) for row in _rows(study)]
     if not names:
-        text = "there is nothing to fit to; add decay tests (table NDecay) or records (table NRef)"
+        text = "there is nothing to fit to; add table DECAY TESTS or table REFERENCES"
         raise CaseError([Problem(text, study.path)])
 
     def named(pattern: str) -> list[int]:
@@ -197,7 +197,7 @@ def _usable(
         if found is None:
             text = (
                 "give time series of platform motions in waves or turbulent wind that table"
-                " NTol does not exclude"
+                " TOLERANCES does not exclude"
             )
         elif isinstance(found, DecayObservation) and found.decay.fit.defect:
             text = f"{found.decay.fit.defect}; select a free decay with Window"
@@ -212,7 +212,7 @@ def _usable(
 def _coefficients(
     study: Study, wanted: Sequence[Coefficient], used: Sequence[Observation]
 ) -> tuple[list[Coefficient], list[Coefficient]]:
-    """The coefficients to fit, and the other rows of table NCoef that have a value."""
+    """The coefficients to fit, and the other rows of table COEFFICIENTS that have a value."""
     table = {c.name: c for c in study.parts.coefficients}
     free = [table.get(c.name, c) if c == Coefficient(c.kind, c.of) else c for c in wanted]
     if not (free := free or [c for c in table.values() if c.fit]):
@@ -221,7 +221,7 @@ def _coefficients(
         pairs = [(kind, dof) for dof in PLATFORM_DOFS if dof in recorded for kind in DAMPING]
         free = [Coefficient(*pair) for pair in pairs if pair not in taken]
     if not free:
-        text = "no coefficient is left to fit; name some in table NCoef or with --fit"
+        text = "no coefficient is left to fit; name some in table COEFFICIENTS or with --fit"
         raise CaseError([Problem(text, study.path)])
     if study.options.drag_model == "none" and any(c.kind != "AddBLin" for c in free):
         text = "with DragModel none, only AddBLin has an effect; change it, or fit only AddBLin"

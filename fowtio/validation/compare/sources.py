@@ -249,7 +249,7 @@ def _of_series(series: Record, label: str, discard: float | None) -> Side:
     if not units or kept.sum() < MIN_SAMPLES:
         present = ", ".join(series.names_in_file[:8]) if not units else f"{duration:g} s"
         expected = "channels of platform, tower or moorings" if not units else "a longer record"
-        hint = "Tables NChan and NRef of a compared study give channel names and scale"
+        hint = "Tables CHANNELS and REFERENCES of a compared study give channel names and scale"
         raise FormatError(series.source, None, expected, present, hint)
     data = np.stack([values[name] for name in units], axis=1)
     wave, wind, step = values.get(WAVE), values.get(WIND), series.step
@@ -287,7 +287,7 @@ def _of_spectra(table: FrequencyTable, label: str) -> Side:
     """Return the channels of a file of spectra, whose means and phases are unknown."""
     names = tuple(name for name in table.spectra if name in _UNITS)
     if not names:
-        hint = "Name a table of RAOs in table NRef of a study, and use fowtio validate"
+        hint = "Name a table of RAOs in table REFERENCES of a study, and use fowtio validate"
         raise FormatError(table.source, expected="response spectra", hint=hint)
     units, spectra = tuple(_UNITS[n] for n in names), np.stack([table.spectra[n] for n in names], 1)
     sea = table.spectra.get(WAVE, np.zeros_like(table.omega))

@@ -168,7 +168,7 @@ def reference_records(
     if not moving:
         raise ModelError(
             f"{each[0].source} has none of the model's channels ({', '.join(units)}) in motion."
-            f" Assign its channels ({', '.join(each[0].names_in_file[:20])}) in table NChan"
+            f" Assign its channels ({', '.join(each[0].names_in_file[:20])}) in table CHANNELS"
         )
     used = {r.origins[n].name for r in each for n in (*std, *_INPUTS) if n in data}
     return Records(
@@ -228,7 +228,7 @@ def check_recorded_sea(model: Model, case: LoadCase, reference: Reference) -> No
     if not 3 < period / time_scale(model) < 30:  # the range of wind seas and swell
         raise ModelError(
             f"{reference.files[0]}: a mean wave period of {period:.3g} s is implausible for this"
-            " floater. Check the unit of time and FroudeScale in table NRef"
+            " floater. Check the unit of time and FroudeScale in table REFERENCES"
         )
 
 
@@ -249,8 +249,8 @@ def _check_scale(
     if not 0.5 < period / expected < 2:
         raise ModelError(
             f"{text}, but load case {reference.case} has {4 * np.sqrt(energy[-1]):.3g} m and"
-            f" {expected:.3g} s. Check the unit of time and FroudeScale in table NRef; the periods"
-            f" suggest a scale near {reference.scale * (expected / period) ** 2:.3g}"
+            f" {expected:.3g} s. Check the unit of time and FroudeScale in table REFERENCES;"
+            f" the periods suggest a scale near {reference.scale * (expected / period) ** 2:.3g}"
         )
 
 

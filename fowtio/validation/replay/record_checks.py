@@ -255,7 +255,7 @@ class _Alignment:
             word = "down-wave" if self.distance > 0 else "up-wave"
             text = (
                 f"the wave elevation appears to be that {abs(self.distance):.3g} m {word} of the"
-                " origin; give the position as Probe in table NRef"
+                " origin; give the position as Probe in table REFERENCES"
             )
         else:
             return None

@@ -67,7 +67,7 @@ def find_studies(folder: Path) -> dict[str, Study]:
 def score_study(name: str, study: Study) -> list[CaseScore]:
     """Analyse a study as `fowtio run` does, and score each of its load cases."""
     simulated = load(study.path.with_name(STUDY)) if study.path.name == WITHOUT_DECK else study
-    references = [read_reference(simulated, case) for case in study.states]
+    references = [read_reference(simulated, case) for case in study.cases]
     try:
         results = run_study(study)
         solved = {item.case.name: item for item in results.loads}
@@ -87,7 +87,7 @@ def score_study(name: str, study: Study) -> list[CaseScore]:
                 pooled_statistics(reference, study.settings.duration),
             ),
         )
-        for case, reference in zip(study.states, references, strict=True)
+        for case, reference in zip(study.cases, references, strict=True)
     ]
 
 
