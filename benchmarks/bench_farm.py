@@ -21,6 +21,7 @@ from time import process_time
 import numpy as np
 
 import fowtio
+from fowtio.forces import MooringSystem
 from model.mooring.network import usual_dynamics
 
 DECK = Path(__file__).parent.parent / "validation/oc4_deepcwind/input/moordyn.fst"
@@ -46,7 +47,7 @@ def grid_farm(model: fowtio.Model, count: int) -> fowtio.Farm:
     kinds, positions, carriers = zip(*points, strict=True)
     names = ("mass_per_length", "diameter", "axial_stiffness", "seabed_friction")
     chain = {name: np.full(len(lengths), getattr(model.mooring, name)[0]) for name in names}
-    mooring = fowtio.MooringSystem(
+    mooring = MooringSystem(
         point_names=tuple(str(k + 1) for k in range(len(points))),
         point_kind=kinds,
         position=np.array(positions),

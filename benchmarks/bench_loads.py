@@ -37,7 +37,8 @@ from fowtio.analysis.model import Model
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.handover import hand_over
 from fowtio.lifetime.hindcast import results as hindcast
-from fowtio.lifetime.hindcast.record import Hindcast
+from fowtio.lifetime.hindcast.record import Hindcast, read_hindcast
+from fowtio.lifetime.hindcast.results import HindcastSettings
 from fowtio.lifetime.interpolation import results as interpolation
 from fowtio.lifetime.streaming import Work, solve_rows
 from fowtio.parallel import workers
@@ -116,7 +117,7 @@ def solved_once(model: Model, record: Hindcast, work: Work) -> Callable[..., Fat
     known = {case.name: row for case, row in zip(cases, rows, strict=True)}
 
     def evaluate(tolerance: float, seed: int = 0) -> FatigueStudy:
-        settings = fowtio.HindcastSettings(tolerance=tolerance, heel_limit=np.radians(4.0))
+        settings = HindcastSettings(tolerance=tolerance, heel_limit=np.radians(4.0))
         seeded = replace(study, settings=replace(study.settings, seed=seed))
         with (
             patch.object(
@@ -135,7 +136,7 @@ def accuracy(options: argparse.Namespace, folder: Path) -> None:
     model = fowtio.build(options.study)
     path = options.record or write_record(folder / "year.csv", 8766 // options.step, options.step)
     conditions = Conditions(wind_speed=options.wind_speed)
-    record = fowtio.read_hindcast(path, model.structure.hub_height, conditions)
+    record = read_hindcast(path, model.structure.hub_height, conditions)
     with workers(options.jobs) as run:
         evaluate = solved_once(model, record, Work(run, options.keep))
     exact = evaluate(0.0)

@@ -57,7 +57,7 @@ def beside_openfast() -> tuple[float, float]:
         value, unit = re.findall(r"Simulation CPU Time: +(\S+) +(\w+)", log)[0]
         fowtio.run_study(study)  # imports the modules
         start = time.process_time()
-        fowtio.run_study(LARGE, [case])
+        fowtio.analyse(fowtio.build(LARGE), [case])
         own = time.process_time() - start
     return float(value) * {"seconds": 1, "minutes": 60}[unit] * 3600 / OPENFAST_SECONDS, own
 

@@ -1,26 +1,23 @@
 """Frequency-domain model of a floating wind turbine, read from its OpenFAST deck.
 
 >>> import fowtio
->>> results = fowtio.run_study("my_study/oc4.fowt")  # a study, or an OpenFAST deck (main.fst)
+>>> model = fowtio.build("my_study/oc4.fowt")  # a study, or an OpenFAST deck (main.fst)
+>>> model.modes().to_pandas()  # natural periods
+>>> results = fowtio.analyse(model)  # or with a list of `LoadCase`, and `Settings`
+>>> results["storm"].statistics["TwrBsMyt"].std
+>>> results["storm"].rao.sel(channel="PtfmPitch")  # xarray; also .psd
 >>> results.to_pandas()  # statistics of every channel in every load case
->>> results.to_xarray()  # transfer functions, spectra and matrices with names and units
->>> results.plot.rao("PtfmPitch")  # also plot.spectrum()
+>>> results.plot.rao("PtfmPitch")  # also plot.psd()
 
 `start_study` writes a study to begin with, `new_study` one from the dimensions of a hull.
-`run_study(study, cases)` takes other seas and winds (`LoadCase`, `SeaState`); `compare` sets
-studies, results and time series side by side.
+`run_study` builds and analyses in one step, `write_results` writes the report, and `compare` sets
+studies, results and time series side by side. `read` and `convert` take any supported file.
 
-The steps of `run_study`, to change things between them: `load` a study, `build` its model,
-`analyse` load cases with `Settings`, `write_results` into a folder.
+More: `sweep` design variants, `validate` against OpenFAST, `state_space`, `export_fmu`,
+`fatigue_study`, `contour_study`, `optimise_study`. Your own forces need `fowtio.forces`.
 
-Files: `read` any supported file, `convert` it, or call the reader of one kind: `read_deck`,
-`read_hydro`, `read_linearisation`, `read_timeseries`.
-
-More: `sweep` design variants, `validate` against OpenFAST, `export_fmu`, `fatigue_study`,
-`contour_study`, `cost_study`, `optimise_study`.
-
-Numbers are in SI units, angles in rad, frequencies in rad/s unless a name says Hz. Time series have
-the units of their files. Errors are subclasses of `FowtioError`.
+Numbers are in SI units and angles in rad. The coordinate `frequency` is in Hz, and `heading` in
+degrees. Time series have the units of their files. Errors are subclasses of `FowtioError`.
 """
 
 from __future__ import annotations
@@ -33,11 +30,11 @@ from pathlib import Path
 __version__ = "0.4.0"
 
 
-def _public_names() -> dict[str, tuple[str, str]]:
-    """Return module and name of everything that `__init__.pyi` lists."""
+def _public_names() -> dict[str, str]:
+    """Return the module of everything that `__init__.pyi` lists."""
     stub = ast.parse(Path(__file__).with_suffix(".pyi").read_text(encoding="utf-8"))
     return {
-        alias.asname or alias.name: (node.module or "", alias.name)
+        alias.name: str(node.module)
         for node in stub.body
         if isinstance(node, ast.ImportFrom)
         for alias in node.names
@@ -52,8 +49,7 @@ def __getattr__(name: str):
     """Import a public name when it is first used, so that `import fowtio` stays fast."""
     if name not in _PUBLIC:
         raise AttributeError(f"module 'fowtio' has no attribute {name!r}")
-    module, attribute = _PUBLIC[name]
-    value = getattr(importlib.import_module(module), attribute)
+    value = getattr(importlib.import_module(_PUBLIC[name]), name)
     globals()[name] = value
     return value
 

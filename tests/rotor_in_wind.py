@@ -1,9 +1,36 @@
 """A rotor with its controller in prescribed winds and motions of the nacelle."""
 
+from dataclasses import dataclass
+
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.turbine.control.simulation import ControlledRotor, RotorHistory, RotorStep
+from model.conventions import freeze
+from model.turbine.control.simulation import OUTPUTS, ControlledRotor, RotorStep
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RotorHistory:
+    """Time series of a rotor.
+
+    Attributes
+    ----------
+    step : float
+        [s]
+    values : (o, t, c) array
+        Of `OUTPUTS` over time for each case: rotor speed [rad/s], blade pitch [rad], generator
+        torque on the low-speed shaft [N m], electrical power [W], thrust [N], estimated wind [m/s].
+    """
+
+    step: float
+    values: NDArray
+
+    def __post_init__(self) -> None:
+        freeze(self, values=(len(OUTPUTS), "t", "c"))
+
+    def __getitem__(self, name: str) -> NDArray:
+        """Return the time series (t, c) of an output."""
+        return self.values[OUTPUTS.index(name)]
 
 
 def simulate(

@@ -5,6 +5,7 @@ from __future__ import annotations
 import doctest
 import inspect
 import io
+import pkgutil
 import re
 import shlex
 import shutil
@@ -19,6 +20,7 @@ from formats.series_samples import hawc2
 from typer.main import get_command
 
 import fowtio
+import fowtio.forces
 from fowtio.cli import app
 from fowtio.formats.openfast.output import read_output
 from model.environment.metocean.joint_distribution import sample
@@ -58,7 +60,12 @@ SMALL_FILES = {
     "2001-01-01 01:00,8,250,1.5,8\n2001-01-01 02:00,18,280,3.6,10.5\n",
     "lines.csv": "Lines,Component,Diameter [m],MBL [kN]\n1 2 3,studless_chain,0.0766,6100\n",
 }
-FUNCTIONS = [name for name in fowtio.__all__ if inspect.isfunction(getattr(fowtio, name))]
+DOCUMENTED = re.findall(r"^::: (\S+)", PAGES["python"].read_text("utf-8"), re.M)
+FUNCTIONS = {
+    path.rpartition(".")[2]: value
+    for path in DOCUMENTED
+    if inspect.isfunction(value := pkgutil.resolve_name(path))
+}
 SLOW_EXAMPLES = (
     *("calibrate", "check_fmu", "export_fmu", "simulate_fmu"),
     *("state_space", "validate", "write_explorer"),
@@ -276,8 +283,8 @@ def test_demo_runs(examples, cli):
 @pytest.mark.extended
 def test_example_of_function_runs(name, examples):
     """Examples that need OpenFAST, the reader's file or minutes are marked SKIP, and compiled."""
-    found = doctest.DocTestParser().get_examples(getattr(fowtio, name).__doc__)
-    assert any(f"fowtio.{name}(" in example.source for example in found)
+    found = doctest.DocTestParser().get_examples(FUNCTIONS[name].__doc__)
+    assert any(f"{name}(" in example.source for example in found)
     names = {"fowtio": fowtio}
     for example in found:
         code = compile(example.source, name, "exec")
@@ -286,8 +293,9 @@ def test_example_of_function_runs(name, examples):
 
 
 def test_every_public_name_is_on_the_python_page():
-    named = set(re.findall(r"^::: fowtio\.(\w+)", PAGES["python"].read_text("utf-8"), re.M))
-    assert named == set(fowtio.__all__) - {"__version__"}
+    public = [f"fowtio.{name}" for name in fowtio.__all__ if name != "__version__"]
+    public += [f"fowtio.forces.{name}" for name in fowtio.forces.__all__]
+    assert set(public) <= set(DOCUMENTED)
 
 
 def test_the_architecture_page_names_files_and_functions_that_exist():

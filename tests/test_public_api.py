@@ -24,17 +24,13 @@ def calls(oc4_folder, oc4, tmp_path_factory):
     lin, outb = sorted(oc4_folder.rglob("*.lin"))[0], sorted(oc4_folder.rglob("*.outb"))[0]
     site = fowtio.load_site("tuscany")
     small = oc4.model.with_value("options.drag_model", "relative")
-    responses = fowtio.solve(small, oc4.cases[:1])
     return {
-        "all_alerts": ((small, fowtio.channel_loads(responses)), {}, None),
         "analyse": ((small, []), {}, fowtio.FowtioError),
         "analyse_farm": ((small,), {}, TypeError),
         "build_farm": ((oc4.model.source.study,), {}, fowtio.FowtioError),
         "build": ((fowtio.load(oc4.model.source.study.deck),), {}, None),
         "campbell": ((nothing,), {}, fowtio.FowtioError),
         "calibrate": ((nothing,), {}, fowtio.FowtioError),
-        "channel_loads": ((responses,), {}, None),
-        "check_fmu": ((nothing,), {}, AttributeError),
         "compare": (([nothing],), {}, fowtio.FowtioError),
         "contour_study": ((site,), {"return_period": -1.0}, fowtio.FowtioError),
         "convert": ((nothing, folder / "out.csv"), {}, fowtio.FowtioError),
@@ -57,21 +53,15 @@ def calls(oc4_folder, oc4, tmp_path_factory):
             fowtio.FowtioError,
         ),
         "read": ((lin,), {}, None),
-        "read_hindcast": ((nothing, 90.0), {}, fowtio.FowtioError),
-        "read_load_cases": ((oc4_folder / "load_cases.csv",), {}, None),
         "read_deck": ((oc4.model.source.study.deck,), {}, None),
-        "read_hydro": ((oc4_folder / "input/hydro/oc4",), {}, None),
-        "read_linearisation": ((lin,), {}, None),
         "read_timeseries": ((outb,), {}, None),
         "run_study": ((nothing,), {}, fowtio.FowtioError),
         "simulate_fmu": ((nothing,), {}, fowtio.FowtioError),
-        "solve": ((small, oc4.cases[:1]), {}, None),
         "start_study": ((folder / "start", "nothing"), {}, fowtio.FowtioError),
         "state_space": ((small, "nothing"), {}, fowtio.FowtioError),
         "sweep": ((small, oc4.cases, {}), {}, fowtio.FowtioError),
         "validate": ((oc4, oc4.model.source.study.references[0]), {"series": []}, ValueError),
-        "write_explorer": (((), folder / "x.html"), {}, ValueError),
-        "write_results": ((small, (), folder), {"figures": False}, ValueError),
+        "write_results": ((small, folder), {}, TypeError),
     }
 
 
@@ -120,10 +110,5 @@ def test_help_lists_the_public_functions():
         assert inspect.getdoc(getattr(fowtio, name)), name
 
 
-def test_the_model_attributes_of_version_0_3_follow_a_change(oc4_folder):
-    model = fowtio.build(fowtio.load(oc4_folder / "oc4.fowt"), speeds=[11.0])
-    longer = model.with_value("mooring.length", 845.0)
-    assert [case.wind_speed for case in longer.cases] == [11.0]
-    assert longer.at(11.0).mean.offset[0] > model.points[0].mean.offset[0] + 1
-    assert longer.deck.path == model.case.deck
-    assert {alert.code for alert in model.alerts} <= {a.code for a in fowtio.analyse(model).alerts}
+def test_few_names_are_at_the_top_level():
+    assert len(dir(fowtio)) <= 45

@@ -26,6 +26,7 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.report.table import Table, columns
 from fowtio.study.building.operating_points import assemble_study
+from fowtio.study.study_file import Study
 from fowtio.validation.decay import compare_decay
 from model.mooring.system import mooring_state
 from model.timeseries.errors import rao_error
@@ -96,7 +97,7 @@ def openfast_row(estimate: Estimate) -> tuple:
     return ("OpenFAST", *[None] * 3, *periods, *shown_std(estimate.std), *[None] * 3)
 
 
-def own_run(study: fowtio.Study, repeat: int) -> dict:
+def own_run(study: Study, repeat: int) -> dict:
     """Return fowtio's results in the form of the peers' scripts."""
     setup, seconds = [], []
     for _ in range(repeat):

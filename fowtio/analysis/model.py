@@ -10,13 +10,12 @@ from typing import TYPE_CHECKING, Any, Protocol
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from fowtio.alerts import require_plausible
+from fowtio.alerts import counted, require_plausible
 from fowtio.analysis import validity
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
 from model.conventions import PLATFORM_DOFS, freeze
-from model.describe import brief_repr
 from model.dynamics.force import ConstantMatrices, Force, force_problems
 from model.dynamics.rigid_body import RigidBody, joined
 from model.dynamics.settings import Settings
@@ -215,7 +214,14 @@ class Model:
     forces: tuple[Force, ...] = ()
     source: Source | None = None
 
-    __repr__ = brief_repr
+    def __repr__(self) -> str:
+        title = f" {self.source.study.title!r}" if self.source else ""
+        lines = len(self.mooring.line_names) if self.mooring else 0
+        changes = f"; changed: {', '.join(self.changes)}" if self.changes else ""
+        return (
+            f"<Model{title}: rotor diameter {self.rotor.diameter:.4g} m, platform mass "
+            f"{self.platform.mass / 1e3:.0f} t, {counted(lines, 'mooring line')}{changes}>"
+        )
 
     def __post_init__(self) -> None:
         freeze(

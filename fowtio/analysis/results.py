@@ -150,17 +150,22 @@ class Results(OperatingPoints):
         return iter(self.loads)
 
     def __getitem__(self, key: int | str) -> LoadCaseResult:
-        if not isinstance(key, str):
-            return self.loads[key]
-        names = [item.case.name for item in self.loads]
-        if (count := names.count(key)) != 1:
-            raise KeyError(f"{count} results are named {key!r}; the names are {', '.join(names)}")
-        return self.loads[names.index(key)]
+        return self.loads[position_of(key, [item.case for item in self.loads])]
 
     @cached_property
     def statistics(self) -> Statistics:
         """Statistics (s, c) of channels and resultants, NaN where a load case lacks a channel."""
         return stack([item.all_statistics for item in self.loads])
+
+
+def position_of(key: int | str, cases: list[LoadCase]) -> int:
+    """Return the position of a load case that is given by its position or its unique name."""
+    if not isinstance(key, str):
+        return key
+    names = [case.name for case in cases]
+    if (count := names.count(key)) != 1:
+        raise KeyError(f"{count} results are named {key!r}; the names are {', '.join(names)}")
+    return names.index(key)
 
 
 def point_channels(point: OperatingPoint, response: Response) -> ChannelResponse:

@@ -77,7 +77,7 @@ def convert(
         The format where the suffix does not tell it: wamit, capytaine; map, moordyn (version 2),
         moordyn1; outb, out, csv, netcdf.
     **options
-        Those of `fowtio.read_hydro` and `target_length` (WAMIT's ULEN to write) for
+        Those of `read_hydro` and `target_length` (WAMIT's ULEN to write) for
         coefficients; `depth`, `gravity`, `density` for moorings.
 
     Raises

@@ -34,47 +34,22 @@ class StoredVariable(NamedTuple):
     units: str = ""
 
 
-def write_netcdf(
-    path: str | Path, variables: Mapping[str, StoredVariable], attributes: Mapping[str, Any]
-) -> None:
-    """Write a netCDF-4 file.
-
-    Parameters
-    ----------
-    variables : mapping of str to StoredVariable
-        A variable with the name of its only dimension is the coordinate of that dimension.
-    attributes : mapping
-        Global attributes; `coordinates` names further coordinates.
-    """
-    write_dataset(path, without_complex(to_dataset(variables, attributes)))
+def write_netcdf(path: str | Path, data: xr.Dataset) -> None:
+    """Write results as a netCDF-4 file."""
+    write_dataset(path, without_complex(data))
 
 
-def to_dataset(
-    variables: Mapping[str, StoredVariable], attributes: Mapping[str, Any]
-) -> xr.Dataset:
-    """Return labelled arrays as a dataset: what `fowtio.read` returns of the file with them.
-
-    Parameters
-    ----------
-    variables, attributes : mapping
-        As in `write_netcdf`.
-
-    Returns
-    -------
-    xarray.Dataset
-        Complex variables are complex.
-    """
-    content = {}
-    for name, item in variables.items():
-        values = np.asarray(item.values)
-        content[name] = (item.dims.split(), values, _texts(item, np.iscomplexobj(values)))
-    others = {key: value for key, value in attributes.items() if key != "coordinates"}
-    return xr.Dataset(content, attrs=others).set_coords(attributes["coordinates"].split())
+def to_variables(variables: Mapping[str, StoredVariable]) -> dict[str, xr.Variable]:
+    """Return arrays with their dimensions and descriptions, to make a dataset of them."""
+    return {
+        name: xr.Variable(item.dims.split(), np.asarray(item.values), _texts(item))
+        for name, item in variables.items()
+    }
 
 
-def _texts(item: StoredVariable, is_complex: bool) -> dict[str, str]:
+def _texts(item: StoredVariable) -> dict[str, str]:
     """Return the attributes of a variable."""
-    convention = COMPLEX if is_complex else ""
+    convention = COMPLEX if np.iscomplexobj(item.values) else ""
     texts = {"long_name": item.long_name, "units": item.units, "convention": convention}
     return {key: text for key, text in texts.items() if text}
 
@@ -98,11 +73,12 @@ def read_results(path: str | Path) -> xr.Dataset:
         raise FormatError(
             path, expected="a netCDF file", found=str(error).splitlines()[0] if str(error) else ""
         ) from None
-    if not {"state", "channel", "frequency"} <= set(data.coords):
+    if not {"case", "channel", "frequency"} <= set(data.coords):
         raise FormatError(
             path,
-            expected="results of fowtio with states, channels and frequencies",
+            expected="results of fowtio with load cases, channels and frequencies",
             found=", ".join(map(str, data.coords)),
+            hint="If fowtio 0.4 or earlier wrote the file, run its study again",
         )
     return _with_complex(data)
 
@@ -146,7 +122,7 @@ def _describe(data: xr.Dataset) -> list[tuple[str, str]]:
     return [
         ("title", str(data.attrs.get("title", "none"))),
         ("written by", str(data.attrs.get("source", "not said"))),
-        ("load cases", ", ".join(map(str, data["state"].values))),
+        ("load cases", ", ".join(map(str, data["case"].values))),
         (
             "channels",
             f"{data.sizes['channel']}: {', '.join(map(str, data['channel'].values[:12]))}",
@@ -158,7 +134,7 @@ def _describe(data: xr.Dataset) -> list[tuple[str, str]]:
         ),
         (
             "convention",
-            "SI, radians, rad/s, Re{X e^{+i omega t}}, crest at the origin, one-sided spectra",
+            "SI, radians, Re{X e^{+i omega t}}, crest at the origin, one-sided spectra per Hz",
         ),
     ]
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import io
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from html import escape
 from itertools import groupby
@@ -44,6 +44,7 @@ from fowtio.report.chart import (
 from fowtio.report.drawing import Drawing, Picture
 from fowtio.report.svg import chart_html, chart_svg
 
+GivenAxes = Axes | Sequence[Axes] | np.ndarray | None
 HULL = "#E6C24A"
 DPI = 150
 _PIXELS_PER_INCH = 96  # of a page
@@ -118,8 +119,10 @@ class NotebookFigure(Figure):
         return stream.getvalue()
 
 
-def chart_figure(chart: Chart) -> Figure:
-    """Draw a chart in the layout of its SVG image, with one `Axes` for each plot."""
+def chart_figure(chart: Chart, given: GivenAxes = None) -> Figure:
+    """Draw a chart on given axes, or in the layout of its SVG image with one for each plot."""
+    if given is not None:
+        return _draw_on(np.ravel(np.array(given)).tolist(), chart)
     layout = chart.layout()
     artists: dict[Curve, Artist] = {}
     size = np.array([layout.width, layout.height])
@@ -145,6 +148,28 @@ def chart_figure(chart: Chart) -> Figure:
                 columnspacing=1.6,
             )
     return figure
+
+
+def _draw_on(axes: list[Axes], chart: Chart) -> Figure:
+    """Draw all plots of a chart on the axes of a user, or only the first plot of each panel."""
+    plots = [(panel, plot) for panel in chart.panels for plot in panel.plots]
+    if len(axes) == len(chart.panels):
+        plots = [(panel, panel.plots[0]) for panel in chart.panels]
+    if len(axes) != len(plots):
+        counts = " or ".join(map(str, sorted({len(chart.panels), len(plots)})))
+        raise ValueError(f"ax holds {len(axes)} axes, but this figure needs {counts}")
+    for ax, (panel, plot) in zip(axes, plots, strict=True):
+        taken = [line.get_color() for line in ax.lines]  # by results that were drawn before
+        unused = (colour for colour in COLOURS if colour not in taken)
+        for curve in plot.curves:
+            colour = next(unused, curve.colour) if taken else curve.colour
+            _draw_curve(ax, replace(curve, colour=colour))
+        _set_scales(ax, panel, plot)
+        _annotate(ax, panel, plot)
+        ax.set(xlabel=panel.x.label, ylabel=plot.y.label or panel.title)
+        if plot is panel.plots[0]:
+            ax.legend()
+    return ax.figure.figure
 
 
 def save_figure(figure: Chart | Figure, path: Path) -> Path:
@@ -227,12 +252,16 @@ class _Ticks(Locator):
         return self._ticks().get(value, f"{value:g}")
 
 
-def _draw_axes(ax: Axes, panel: Panel, plot: Plot) -> None:
+def _set_scales(ax: Axes, panel: Panel, plot: Plot) -> None:
     if panel.x.log:
         ax.set_xscale("log", nonpositive="mask")
     if plot.y.log:
         ax.set_yscale("log", nonpositive="mask")
     ax.set(xlim=(panel.x.low, panel.x.high), ylim=(plot.y.low, plot.y.high))
+
+
+def _draw_axes(ax: Axes, panel: Panel, plot: Plot) -> None:
+    _set_scales(ax, panel, plot)
     for target, source, count in (
         (ax.xaxis, panel.x, panel.tick_count),
         (ax.yaxis, plot.y, plot.tick_count),

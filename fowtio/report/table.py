@@ -134,7 +134,7 @@ class Table:
         unit = self.columns[k].unit
         if unit != ROW:
             return unit
-        return row[next(i for i, c in enumerate(self.columns) if c.name == "Unit")]
+        return row[next(i for i, c in enumerate(self.columns) if c.name.lower() == "unit")]
 
     def numeric(self, k: int) -> bool:
         """Return whether column k holds numbers."""

@@ -5,150 +5,135 @@ from __future__ import annotations
 import datetime
 import json
 from collections.abc import Sequence
-from typing import Any
 
 import numpy as np
+import xarray as xr
 
 from fowtio import __version__
 from fowtio.alerts import Alert
 from fowtio.analysis.load_case_points import OperatingPoints
-from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.formats.results import StoredVariable
-from fowtio.report.quantities import channel_label, display_unit
+from fowtio.formats.results import StoredVariable, to_variables
+from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain
 from fowtio.results.inputs import origin, repeat_command
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.excitation import WIND_INPUTS
 from model.frequencies import integration_weights
 from model.hydro.coefficients import infinite_added_mass, tabulated
-from model.loads.channels import ChannelResponse
 from model.loads.line_tension import tension_along
-from model.loads.statistics import ESTIMATES, Statistics, stack
+from model.loads.statistics import Statistics, stack
 from model.mooring.system import force_offset_curve, line_profiles
 from model.system.matrices import SystemMatrices
-from model.system.response import Response
 
 CONVENTIONS = (
-    "SI units, radians, rad/s. Complex amplitudes X in Re{X e^(+i omega t)}; phase 0 is a crest "
-    "at the origin. "
+    "SI units and radians; frequency is in Hz, and heading in degrees. Complex amplitudes X in "
+    "Re{X e^(+i omega t)}; phase 0 is a crest at the origin. "
     "Origin on the tower axis at still water, x downwind, z up; wave heading is the direction of "
     "propagation, "
-    "counter-clockwise from +x. Spectra are one-sided, per rad/s. Channel names are those of "
+    "counter-clockwise from +x. Spectra are one-sided, per Hz. Channel names are those of "
     "OpenFAST; in SI units, "
     "so rotations in rad. The wind inputs are uncorrelated: each lacks the part that is coherent "
     "with those before it. Response spectra also contain finer turbulence and periodic loads."
 )
 _MATRIX = "SI (N, m, rad) of row and column"
 _DOF, _CHANNEL = "unit of the dof", "unit of the channel"
-_SPECTRUM = f"({_CHANNEL})2/(rad/s)"
+_PER_HERTZ = 2 * np.pi  # from a spectrum per rad/s
+_SPECTRUM = f"({_CHANNEL})2/Hz"
+_STATISTICS = {  # description and unit
+    "mean": ("mean", _CHANNEL),
+    "std": ("standard deviation", _CHANNEL),
+    "expected_maximum": ("expected maximum in statistics_duration", _CHANNEL),
+    "expected_minimum": ("expected minimum in statistics_duration", _CHANNEL),
+    "skewness": ("skewness", "1"),
+    "kurtosis": ("excess kurtosis", "1"),
+    "zero_crossing_period": ("mean zero-upcrossing period", "s"),
+    "equivalent_range": ("damage-equivalent load (range at 1 Hz)", _CHANNEL),
+    "wohler_exponent": ("Wohler exponent of the damage-equivalent load", "1"),
+}
 
 
-def attributes(
-    assembly: OperatingPoints, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
-) -> dict[str, Any]:
-    """Return the global attributes of the results of a study.
+def study_dataset(
+    assembly: OperatingPoints, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert]
+) -> xr.Dataset:
+    """Return the results of load cases with their operating points, hull and moorings.
 
-    Returns
-    -------
-    dict
-        Title, origin, conventions and site.
+    To the dimensions of `case_dataset` it adds operating_point, dof, mode, line and those of the
+    hydrodynamic coefficients.
     """
-    now = datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
-    return {
-        **origin(assembly.model),
-        "history": f"{now} {repeat_command(assembly)}",
-        "notes": "\n".join(f"{a.severity}: {a}" for a in alerts),
-        "gravity": assembly.model.gravity,
-        "water_density": assembly.model.density,
-        "water_depth": assembly.model.depth,
-        **case_attributes(loads),
-    }
-
-
-def case_attributes(loads: Sequence[LoadCaseResult]) -> dict[str, Any]:
-    """Return the global attributes of the results of load cases without their model."""
-    return {
-        "source": f"fowtio {__version__}",
-        "conventions": CONVENTIONS,
-        "coordinates": "omega dof_unit channel_unit channel_people_unit channel_label",
-        "settings": json.dumps(plain(loads[0].settings)),
-        "statistics_duration": float(loads[0].statistics.duration),
-    }
-
-
-def variables(
-    assembly: OperatingPoints, loads: Sequence[LoadCaseResult]
-) -> dict[str, StoredVariable]:
-    """Return the results of a study as labelled arrays.
-
-    Returns
-    -------
-    dict of str to Variable
-        Dimensions: state, operating_point, frequency, heading (of a load case; not a number where
-        it has fewer than others), dof, mode, channel, gradient, line, motion (the six of the
-        platform), contribution, and those of the hydrodynamic coefficients.
-    """
-    points = [point.operation for point in assembly.points]
-    own = [points.index(item.point.operation) for item in loads]
-    return {
-        **case_variables(loads, assembly.points),
-        "state_operating_point": StoredVariable("state", own, "index along operating_point"),
+    operations = [point.operation for point in assembly.points]
+    indices = [operations.index(item.point.operation) for item in loads]
+    variables = {
+        "case_operating_point": StoredVariable("case", indices, "index along operating_point"),
         **_points(assembly),
-        **_contributions(assembly),
         **_hydro(assembly),
         **_moorings(assembly),
         **_line_tensions(assembly, loads),
     }
+    now = datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
+    return (
+        case_dataset(loads)
+        .assign(to_variables(variables))
+        .set_coords("dof_unit")
+        .assign_attrs(
+            origin(assembly.model),
+            history=f"{now} {repeat_command(assembly)}",
+            notes="\n".join(f"{alert.severity}: {alert}" for alert in alerts),
+            gravity=assembly.model.gravity,
+            water_density=assembly.model.density,
+            water_depth=assembly.model.depth,
+        )
+    )
 
 
-def case_variables(
-    loads: Sequence[LoadCaseResult], points: Sequence[OperatingPoint] = ()
-) -> dict[str, StoredVariable]:
-    """Return transfer functions, spectra and statistics of load cases as labelled arrays.
+def case_dataset(loads: Sequence[LoadCaseResult]) -> xr.Dataset:
+    """Return transfer functions, spectra and statistics over case, heading, frequency and channel.
 
-    Where the frequency grids differ, the coordinates `frequency` and `omega` have a row for each
-    load case. A channel or degree of freedom that a load case lacks is NaN. The degrees of freedom
-    are those of the `points`, by default those of the load cases.
+    Where the frequency grids or headings differ, their coordinates have a row for each load
+    case. A channel that a load case lacks is NaN.
     """
     if not loads:
         raise ValueError("no load case has a result; the alerts give the reasons")
-    dofs = _dofs(points or [item.point for item in loads])
-    found = stack([item.statistics for item in loads])
-    return {
-        **_coordinates(loads, dofs, found),
+    statistics = stack([item.statistics for item in loads])
+    variables = {
         **_load_cases(loads),
-        **_transfers("dof", dofs, [(item.response, item.response.dofs) for item in loads]),
-        **_transfers("channel", found.names, [(i.channels, i.channels.names) for i in loads]),
-        **_spectra(loads, found.names),
-        **_statistics(found),
+        **_transfers(loads, statistics.names),
+        **_spectra(loads, statistics.names),
+        **_statistics(statistics),
     }
+    attributes = {
+        "source": f"fowtio {__version__}",
+        "conventions": CONVENTIONS,
+        "settings": json.dumps(plain(loads[0].settings)),
+        "statistics_duration": float(statistics.duration),
+    }
+    coordinates = _coordinates(loads, statistics)
+    return xr.Dataset(to_variables(variables), to_variables(coordinates), attributes)
 
 
 def _coordinates(
-    loads: Sequence[LoadCaseResult], dofs: Sequence[str], channels: Statistics
+    loads: Sequence[LoadCaseResult], channels: Statistics
 ) -> dict[str, StoredVariable]:
-    grids = _padded([item.omega for item in loads])
-    dims, omega = (
-        ("frequency", grids[0]) if np.all(grids == grids[0]) else ("state frequency", grids)
-    )
+    dims, omega = _axis("frequency", [item.omega for item in loads])
+    # Rounding lets a user select 30°, which does not survive the conversion to radians and back.
+    headings = [np.degrees(item.response.excitation.heading).round(9) for item in loads]
     return {
-        "state": StoredVariable("state", [item.case.name for item in loads]),
+        "case": StoredVariable("case", [item.case.name for item in loads]),
         "frequency": StoredVariable(dims, omega / (2 * np.pi), "frequency", "Hz"),
-        "omega": StoredVariable(dims, omega, "angular frequency", "rad/s"),
-        "dof": StoredVariable("dof", dofs),
-        "dof_column": StoredVariable("dof_column", dofs),
-        "dof_unit": StoredVariable("dof", [dof_unit(d) for d in dofs]),
+        "heading": StoredVariable(*_axis("heading", headings), "direction of propagation", "deg"),
         "gradient": StoredVariable("gradient", ["vertical", "lateral"]),
         "motion": StoredVariable("motion", PLATFORM_DOFS),
         "motion_column": StoredVariable("motion_column", PLATFORM_DOFS),
         "channel": StoredVariable("channel", channels.names),
-        "channel_unit": StoredVariable("channel", channels.units),
-        "channel_people_unit": StoredVariable(
-            "channel", [display_unit(u)[0] for u in channels.units]
-        ),
+        "unit": StoredVariable("channel", channels.units),
         "channel_label": StoredVariable("channel", [channel_label(n) for n in channels.names]),
     }
+
+
+def _axis(name: str, by_case: Sequence[np.ndarray]) -> tuple[str, np.ndarray]:
+    """Return dimensions and values of a coordinate, with a row per load case if these differ."""
+    rows = _padded(by_case)
+    return (name, rows[0]) if np.all(rows == rows[0]) else (f"case {name}", rows)
 
 
 def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, StoredVariable]:
@@ -157,72 +142,64 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, StoredVariable]:
 
     def sea(name: str, text: str, unit: str = "") -> StoredVariable:
         values = [getattr(s.sea, name) for s in cases]
-        return StoredVariable("state", [np.nan if v is None else v for v in values], text, unit)
+        return StoredVariable("case", [np.nan if v is None else v for v in values], text, unit)
 
     turbulence = [str(s.turbulence or "none") for s in cases]
-    headings = _padded([d.heading for d in drives])
-    waves = _padded([d.wave_spectrum for d in drives])
-    wind = _padded([d.wind_spectrum for d in drives])
-    lateral = _padded([d.turbulence_spectra[0] for d in drives])
-    gradients = _padded([d.turbulence_spectra[1 : WIND_INPUTS - 1] for d in drives])
+    waves = _PER_HERTZ * _padded([d.wave_spectrum for d in drives])
+    wind = _PER_HERTZ * _padded([d.wind_spectrum for d in drives])
+    lateral = _PER_HERTZ * _padded([d.turbulence_spectra[0] for d in drives])
+    gradients = _PER_HERTZ * _padded([d.turbulence_spectra[1 : WIND_INPUTS - 1] for d in drives])
     drag = [r.drag_damping for r in responses]
     return {
-        "state_wind_speed": StoredVariable(
-            "state", [s.wind_speed for s in cases], "mean wind", "m/s"
+        "case_wind_speed": StoredVariable(
+            "case", [s.wind_speed for s in cases], "mean wind", "m/s"
         ),
-        "state_turbulence": StoredVariable("state", turbulence, "turbulence class or intensity"),
+        "case_turbulence": StoredVariable("case", turbulence, "turbulence class or intensity"),
         "sea_kind": sea("kind", "wave spectrum"),
         "significant_height": sea("significant_height", "significant wave height", "m"),
         "wave_peak_period": sea("peak_period", "peak period of the waves", "s"),
         "sea_heading": sea("heading", "mean direction of wave propagation", "rad"),
-        "wave_heading": StoredVariable(
-            "state heading", headings, "direction of propagation", "rad"
+        "wave_psd": StoredVariable(
+            "case heading frequency", waves, "wave spectrum of each heading", "m2/Hz"
         ),
-        "wave_spectrum": StoredVariable(
-            "state heading frequency", waves, "wave spectrum of each heading", "m2/(rad/s)"
+        "wind_psd": StoredVariable(
+            "case frequency", wind, "spectrum of the rotor-effective wind speed", "(m/s)2/Hz"
         ),
-        "wind_spectrum": StoredVariable(
-            "state frequency", wind, "spectrum of the rotor-effective wind speed", "(m/s)2/(rad/s)"
-        ),
-        "lateral_spectrum": StoredVariable(
-            "state frequency",
+        "lateral_psd": StoredVariable(
+            "case frequency",
             lateral,
             "spectrum of the lateral wind speed over the rotor, without its coherent part",
-            "(m/s)2/(rad/s)",
+            "(m/s)2/Hz",
         ),
-        "gradient_spectrum": StoredVariable(
-            "state gradient frequency",
+        "gradient_psd": StoredVariable(
+            "case gradient frequency",
             gradients,
             "spectra of the gradients of the wind, without their coherent parts",
-            "(1/s)2/(rad/s)",
+            "(1/s)2/Hz",
         ),
         "drag_damping": StoredVariable(
-            "state motion motion_column", drag, "linearised drag", _MATRIX
+            "case motion motion_column", drag, "linearised drag", _MATRIX
         ),
         "drag_iterations": StoredVariable(
-            "state", [r.iterations for r in responses], "drag iterations"
+            "case", [r.iterations for r in responses], "drag iterations"
         ),
     }
 
 
-def _transfers(
-    kind: str,
-    names: Sequence[str],
-    responses: Sequence[tuple[Response | ChannelResponse, Sequence[str]]],
-) -> dict[str, StoredVariable]:
-    """Return the transfer functions of degrees of freedom or channels, given with their names."""
+def _transfers(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, StoredVariable]:
+    channels = [item.channels for item in loads]
     return {
-        f"{kind}_{key}": StoredVariable(
-            f"state {dimension} frequency {kind}",
-            _padded([_aligned(getattr(response, key), own, names) for response, own in responses]),
-            f"transfer function of each {kind} to {cause}",
-            f"unit of the {kind} per {unit}",
+        name: StoredVariable(
+            f"case {dimension} frequency channel",
+            _padded([_aligned(getattr(c, attribute), c.names, names) for c in channels]),
+            f"transfer function of each channel to {cause}",
+            f"{_CHANNEL} per {unit}",
         )
-        for key, dimension, cause, unit in (
-            ("to_wave", "heading", "a wave of unit amplitude", "m"),
-            ("to_wind", "", "the wind speed", "(m/s)"),
-            ("to_lateral", "", "the lateral wind speed", "(m/s)"),
-            ("to_gradients", "gradient", "a gradient of the wind", "(m/s/m)"),
+        for name, attribute, dimension, cause, unit in (
+            ("rao", "to_wave", "heading", "a wave of unit amplitude", "m"),
+            ("rao_wind", "to_wind", "", "the wind speed", "(m/s)"),
+            ("rao_lateral", "to_lateral", "", "the lateral wind speed", "(m/s)"),
+            ("rao_gradient", "to_gradients", "gradient", "a gradient of the wind", "(m/s/m)"),
         )
     }
 
@@ -231,56 +208,39 @@ def _spectra(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str,
     spectra = [
         _aligned(np.stack([i.spectra, *i.spectra_by_cause]), i.channels.names, names) for i in loads
     ]
-    total, waves, wind = _padded(spectra).swapaxes(0, 1)
-    peaks = [_aligned(item.peak_period, item.channels.names, names) for item in loads]
-    dims, part = "state frequency channel", "part of the response spectrum that {} cause"
+    total, waves, wind = _PER_HERTZ * _padded(spectra).swapaxes(0, 1)
+    dims, part = "case frequency channel", "part of the response spectrum that {} cause"
     return {
-        "spectrum": StoredVariable(dims, total, "response spectrum", _SPECTRUM),
-        "spectrum_waves": StoredVariable(dims, waves, part.format("waves"), _SPECTRUM),
-        "spectrum_wind": StoredVariable(dims, wind, part.format("wind and rotation"), _SPECTRUM),
-        "peak_period": StoredVariable("state channel", peaks, "period of the spectral peak", "s"),
+        "psd": StoredVariable(dims, total, "response spectrum", _SPECTRUM),
+        "psd_waves": StoredVariable(dims, waves, part.format("waves"), _SPECTRUM),
+        "psd_wind": StoredVariable(dims, wind, part.format("wind and rotation"), _SPECTRUM),
     }
 
 
-def _statistics(found: Statistics) -> dict[str, StoredVariable]:
-    deviation = "expected maximum deviation {} the mean in statistics_duration"
-    out = {
-        name: StoredVariable(
-            "state channel", np.full(found.mean.shape, getattr(found, name)), text, unit
-        )
-        for name, text, unit in (
-            ("mean", "mean", _CHANNEL),
-            ("std", "standard deviation", _CHANNEL),
-            ("maximum", "expected maximum in statistics_duration", _CHANNEL),
-            ("minimum", "expected minimum in statistics_duration", _CHANNEL),
-            ("extreme", deviation.format("above"), _CHANNEL),
-            ("extreme_below", deviation.format("below"), _CHANNEL),
-            ("skewness", "skewness", "1"),
-            ("kurtosis", "excess kurtosis", "1"),
-            ("zero_crossing_period", "mean zero-upcrossing period", "s"),
-            ("equivalent", "damage-equivalent load (range at 1 Hz)", _CHANNEL),
-            ("exponent", "Wohler exponent of the damage-equivalent load", "1"),
-        )
-    }
-    for k, name in enumerate(ESTIMATES):
-        text, errors = f"standard error of the {out[name].long_name}", found.standard_error[..., k]
-        out[f"{name}_standard_error"] = StoredVariable("state channel", errors, text, _CHANNEL)
-    return out
+def _statistics(statistics: Statistics) -> dict[str, StoredVariable]:
+    variables = {}
+    for key, values in statistics.columns().items():
+        name = key.removesuffix("_standard_error")
+        text, unit = _STATISTICS[name]
+        text = text if name == key else f"standard error of the {text}"
+        values = np.full(statistics.mean.shape, values)
+        variables[key] = StoredVariable("case channel", values, text, unit)
+    return variables
 
 
 def _points(assembly: OperatingPoints) -> dict[str, StoredVariable]:
-    points, names, dofs = assembly.points, _modes(assembly), _dofs(assembly.points)
+    points, names, dofs = assembly.points, _modes(assembly), _dofs(assembly)
     square, by_mode = "operating_point dof dof_column", "operating_point mode"
     shape = np.full((len(points), len(dofs), len(names)), np.nan, dtype=complex)
-    frequency, damping = np.full((2, len(points), len(names)), np.nan)
+    period, damping = np.full((2, len(points), len(names)), np.nan)
     for i, point in enumerate(points):
         at = [names.index(n) for n in point.modes.names]
-        frequency[i, at] = point.modes.frequency
+        with np.errstate(divide="ignore"):  # a motion without stiffness
+            period[i, at] = 2 * np.pi / point.modes.frequency
         damping[i, at] = point.modes.damping_ratio
         shape[i][:, at] = _aligned(point.modes.shape.T, point.system.dofs, dofs).T
     offset = [_on_dofs(np.array([*p.mean_offset.values()]), p.system.dofs, dofs) for p in points]
     speed = [p.turbine.rotor_speed for p in points]
-    undamped = "undamped natural frequency"
     matrices = {
         name: StoredVariable(
             square,
@@ -293,6 +253,9 @@ def _points(assembly: OperatingPoints) -> dict[str, StoredVariable]:
     speeds = [p.wind_speed for p in points]
     return {
         "operating_point": StoredVariable("operating_point", speeds, "mean wind", "m/s"),
+        "dof": StoredVariable("dof", dofs),
+        "dof_column": StoredVariable("dof_column", dofs),
+        "dof_unit": StoredVariable("dof", [dof_unit(d) for d in dofs]),
         "mode": StoredVariable("mode", names),
         "mean_offset": StoredVariable(
             "operating_point dof", offset, "equilibrium without waves", _DOF
@@ -301,34 +264,10 @@ def _points(assembly: OperatingPoints) -> dict[str, StoredVariable]:
             "operating_point", speed, "rotor speed of the linearisation", "rad/s"
         ),
         **matrices,
-        "natural_frequency": StoredVariable(by_mode, frequency, undamped, "rad/s"),
+        "period": StoredVariable(by_mode, period, "undamped natural period", "s"),
         "damping_ratio": StoredVariable(by_mode, damping, "damping ratio without drag", "1"),
         "mode_shape": StoredVariable("operating_point dof mode", shape, "natural mode", _DOF),
     }
-
-
-def _contributions(assembly: OperatingPoints) -> dict[str, StoredVariable]:
-    """Return the parts of the equation of motion, zero where an operating point lacks one."""
-    parts = [{p.name: p for p in point.matrices.parts} for point in assembly.points]
-    names = list(dict.fromkeys(n for of_point in parts for n in of_point))
-    sources = [[p[n].source if n in p else "" for n in names] for p in parts]
-    line, dofs = "operating_point contribution dof", _dofs(assembly.points)
-    out = {
-        "contribution": StoredVariable("contribution", names),
-        "contribution_source": StoredVariable("operating_point contribution", sources),
-    }
-    for key, dims, text, unit in (
-        ("mass", f"{line} dof_column", "mass of each part", _MATRIX),
-        ("damping", f"{line} dof_column", "damping of each part", _MATRIX),
-        ("stiffness", f"{line} dof_column", "stiffness of each part", _MATRIX),
-        ("force", line, "force of each part at its point", "N, N m"),
-        ("point", line, "offset at which that force acts", _DOF),
-    ):
-        wide = [{n: _on_dofs(getattr(c, key), c.dofs, dofs) for n, c in p.items()} for p in parts]
-        nothing = np.zeros_like(wide[0][names[0]])
-        values = [[p.get(n, nothing) for n in names] for p in wide]
-        out[f"contribution_{key}"] = StoredVariable(dims, values, text, unit)
-    return out
 
 
 def _hydro(assembly: OperatingPoints) -> dict[str, StoredVariable]:
@@ -422,7 +361,7 @@ def _line_tensions(
         _, spectra = tension_along(item.point.system.mooring, item.mooring, item.response)
         deviation.append(np.sqrt(spectra @ integration_weights(item.omega)))
     text = "standard deviation of the tension along dynamic lines, from their first ends"
-    return {"line_tension_std": StoredVariable("state line line_element", deviation, text, "N")}
+    return {"line_tension_std": StoredVariable("case line line_element", deviation, text, "N")}
 
 
 def _padded(arrays: Sequence[np.ndarray]) -> np.ndarray:
@@ -449,8 +388,8 @@ def _on_dofs(values: np.ndarray, own: Sequence[str], dofs: Sequence[str]) -> np.
     return values
 
 
-def _dofs(points: Sequence[OperatingPoint]) -> list[str]:
-    return list(dict.fromkeys(dof for point in points for dof in point.matrices.dofs))
+def _dofs(assembly: OperatingPoints) -> list[str]:
+    return list(dict.fromkeys(dof for point in assembly.points for dof in point.matrices.dofs))
 
 
 def _modes(assembly: OperatingPoints) -> list[str]:

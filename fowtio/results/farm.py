@@ -4,21 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
+
+import pandas as pd
 
 from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint, farm_points, solve_farm_case
 from fowtio.analysis.farm.model import Farm
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.results import position_of
 from fowtio.errors import ModelError, require_type
 from fowtio.progress import entry_point
 from fowtio.results.checks.farm import farm_alerts, farm_loads_alerts
-from fowtio.results.labelled import channel_statistics
+from fowtio.results.labelled import statistics_frame
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
-
-if TYPE_CHECKING:
-    import pandas as pd
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -47,22 +46,20 @@ class FarmResults:
         return iter(self.loads)
 
     def __getitem__(self, key: int | str) -> FarmCaseResult:
-        named = {item.case.name: item for item in self.loads}
-        if isinstance(key, str) and key not in named:
-            raise KeyError(f"no result is named {key!r}; the names are {', '.join(named)}")
-        return named[key] if isinstance(key, str) else self.loads[key]
+        return self.loads[position_of(key, [item.case for item in self.loads])]
 
     def to_pandas(self) -> pd.DataFrame:
         """Return the statistics in SI units, by load case and by FLOATER.CHANNEL or tension."""
-        import pandas as pd
-
-        rows: dict[tuple[str, str], dict] = {}
+        tables = {}
         for item in self.loads:
-            parts = {f"{name}.": own.all_statistics for name, own in item.floaters.items()}
-            for prefix, found in (parts | ({"": item.tensions} if item.tensions else {})).items():
-                channels = channel_statistics(found).items()
-                rows |= {(item.case.name, prefix + name): row for name, row in channels}
-        return pd.DataFrame.from_dict(rows, orient="index").rename_axis(["state", "channel"])
+            parts = [
+                statistics_frame(result.all_statistics).add_prefix(f"{name}.", axis="index")
+                for name, result in item.floaters.items()
+            ]
+            if item.tensions:
+                parts.append(statistics_frame(item.tensions))
+            tables[item.case.name] = pd.concat(parts)
+        return pd.concat(tables, names=["case"])
 
 
 def assemble_farm(

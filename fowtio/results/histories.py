@@ -64,11 +64,7 @@ def write_history(
         There is no such load case, or duration and step do not fit it.
     """
     model = assemble_study(study)
-    chosen = next((s for s in model.cases if case in (None, s.name)), None)
-    if chosen is None:
-        raise ModelError(
-            f"no load case {case!r}; there are {', '.join(s.name for s in model.cases)}"
-        )
+    chosen = model.cases[0] if case is None else model.named_case(case)
     require_plausible(assembly_alerts(model), chosen.name)
     item = solve_cases(model, [chosen])[0]
     alerts = concerning(all_alerts(model.model, [item]), [chosen.name])

@@ -3,89 +3,104 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING
+from dataclasses import dataclass
+from functools import cached_property
+from html import escape
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 import pandas as pd
 import xarray as xr
 
+from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.formats.results import to_dataset
 from fowtio.report.chart import Chart
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
-from fowtio.results.dataset import case_attributes, case_variables
 from fowtio.results.tables import has_wind, main_headings
-from model.loads.statistics import ESTIMATES, Statistics
+from model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
-STATISTIC_KEYS = {
-    "mean": "mean",
-    "std": "std",
-    "maximum": "expected_maximum",
-    "minimum": "expected_minimum",
-    "skewness": "skewness",
-    "kurtosis": "kurtosis",
-    "zero_crossing_period": "zero_crossing_period",
-    "equivalent": "equivalent_range",
-    "exponent": "wohler_exponent",
-}
+    from fowtio.report.plot import GivenAxes
+
+_PER = {"waves": "m", "wind": "(m/s)"}  # the units of the inputs
+_DIGITS = "{:.4g}".format
+_MAX_ROWS = 16  # of a table as text; notebooks show all rows
+
+
+class ShownAsTable:
+    """A result that the console and notebooks show as a table below a heading."""
+
+    def _shown(self) -> tuple[str, pd.DataFrame]:
+        raise NotImplementedError
+
+    def __repr__(self) -> str:
+        heading, table = self._shown()
+        return f"{heading}\n{table.to_string(float_format=_DIGITS, max_rows=_MAX_ROWS)}"
+
+    def _repr_html_(self) -> str:
+        heading, table = self._shown()
+        return f"<p>{escape(heading)}</p>{table.to_html(float_format=_DIGITS)}"
+
+
+class StatisticsTable(ShownAsTable, Statistics):
+    """The statistics of one load case; `statistics["TwrBsMyt"].std` is one of them."""
+
+    def _shown(self) -> tuple[str, pd.DataFrame]:
+        main = ["unit", *(STATISTIC_KEYS[name] for name in ESTIMATES)]
+        return f"Statistics of {len(self.names)} channels", statistics_frame(self)[main]
+
+
+@dataclass(frozen=True, eq=False, repr=False)
+class NaturalModes(ShownAsTable):
+    """The natural modes at an operating `point`, whose `modes.shape` holds the mode shapes."""
+
+    point: OperatingPoint
+
+    def to_pandas(self) -> pd.DataFrame:
+        """Return the undamped `period` [s] and `frequency` [Hz], and the `damping_ratio`, by mode.
+
+        The damping is a fraction of the critical one, and contains no drag.
+        """
+        modes = self.point.modes
+        frequency = pd.Series(modes.frequency / (2 * np.pi), pd.Index(modes.names, name="mode"))
+        return pd.DataFrame(
+            {"period": 1 / frequency, "frequency": frequency, "damping_ratio": modes.damping_ratio}
+        )
+
+    def _shown(self) -> tuple[str, pd.DataFrame]:
+        heading = f"Natural modes ({self.point.label}); period in s, frequency in Hz"
+        return heading, self.to_pandas()
 
 
 class Labelled:
     """What the results of one load case and of a whole study have in common."""
 
-    def case_results(self) -> Sequence[LoadCaseResult]:
-        """Return the results of every load case."""
+    def _case_results(self) -> Sequence[LoadCaseResult]:
         raise NotImplementedError
 
     def to_xarray(self) -> xr.Dataset:
-        """Return transfer functions, spectra and statistics as a dataset in SI units.
+        """Return transfer functions, spectra and statistics, with the names of results.nc."""
+        raise NotImplementedError
 
-        Returns
-        -------
-        xarray.Dataset
-            Dimensions state, heading, frequency, channel, dof; names and units are those of the
-            file results.nc.
+    @cached_property
+    def rao(self) -> xr.DataArray:
+        """Complex RAOs over `channel`, `heading` [deg] and `frequency` [Hz].
 
-        Examples
-        --------
-        >>> data = results.to_xarray()
-        >>> rao = abs(data.channel_to_wave.sel(channel="PtfmPitch").isel(heading=0))
+        They are in the `unit` of each channel per metre of wave amplitude.
         """
+        return self.to_xarray().rao.transpose(..., "channel", "heading", "frequency")
 
-        loads = self.case_results()
-        return to_dataset(case_variables(loads), case_attributes(loads))
-
-    def to_pandas(self, *, resultants: bool = False) -> pd.DataFrame:
-        """Return the statistics of every channel in SI units, and optionally of the resultants.
-
-        Returns
-        -------
-        pandas.DataFrame
-            A row for every load case and channel; columns unit, mean, std, expected_maximum,
-            expected_minimum, skewness, kurtosis, zero_crossing_period [s], equivalent_range and its
-            wohler_exponent. Columns such as std_standard_error hold the sampling errors, which
-            are NaN unless `Settings.standard_errors` asks for them.
-
-        Examples
-        --------
-        >>> results.to_pandas().loc[("white_noise", "PtfmPitch"), "std"]
-        """
-
-        keys, rows = [], []
-        for item in self.case_results():
-            found = item.all_statistics if resultants else item.statistics
-            for name, row in channel_statistics(found).items():
-                keys.append((item.case.name, name))
-                rows.append(row)
-        return pd.DataFrame(rows, pd.MultiIndex.from_tuples(keys, names=["state", "channel"]))
+    @cached_property
+    def psd(self) -> xr.DataArray:
+        """One-sided PSDs over `channel` and `frequency` [Hz], in `unit` squared per Hz."""
+        return self.to_xarray().psd.transpose(..., "channel", "frequency")
 
     @property
     def plot(self) -> Plots:
-        """Figures of the results: `plot.rao()` and `plot.spectrum()`."""
-        loads = self.case_results()
+        """Figures of the results: `plot.rao()` and `plot.psd()`."""
+        loads = self._case_results()
         return Plots(
             waves=lambda: wave_transfers(loads),
             wind=lambda: wind_transfers(loads),
@@ -93,23 +108,19 @@ class Labelled:
         )
 
 
+@dataclass(frozen=True, kw_only=True)
 class Plots:
     """Figures of results, which notebooks show and `savefig` writes.
 
-    Parameters
+    Attributes
     ----------
     waves, wind, spectra : callable
         Return transfer functions to waves and wind, and response spectra, a line for each result.
     """
 
-    def __init__(
-        self,
-        *,
-        waves: Callable[[], Sequence[Curves]],
-        wind: Callable[[], Sequence[Curves]],
-        spectra: Callable[[], Sequence[Curves]],
-    ):
-        self._transfers, self._spectra = {"waves": waves, "wind": wind}, spectra
+    waves: Callable[[], Sequence[Curves]]
+    wind: Callable[[], Sequence[Curves]]
+    spectra: Callable[[], Sequence[Curves]]
 
     def rao(
         self,
@@ -118,6 +129,7 @@ class Plots:
         to: str = "waves",
         over: str = "Hz",
         log: bool = True,
+        ax: GivenAxes = None,
     ) -> Figure:
         """Draw magnitude and phase of transfer functions.
 
@@ -129,42 +141,51 @@ class Plots:
             "waves" (per metre of amplitude, for the main headings) or "wind" (per m/s).
         over : str
             Horizontal axis: "Hz", "rad/s" or "s" (period).
+        ax : matplotlib Axes, or several, optional
+            One for the magnitude of each channel, or two for its magnitude and phase.
         """
 
-        if to not in self._transfers:
+        if to not in _PER:
             raise ValueError(f"to={to!r}: expected 'waves' or 'wind'")
-        per = {"waves": "m", "wind": "(m/s)"}[to]
-        return _figure(transfer_chart(self._transfers[to](), channels, per=per, over=over, log=log))
+        chart = transfer_chart(getattr(self, to)(), channels, per=_PER[to], over=over, log=log)
+        return _figure(chart, ax)
 
-    def spectrum(
-        self, channels: Sequence[str] | str = (), *, over: str = "Hz", log: bool = True
+    def psd(
+        self,
+        channels: Sequence[str] | str = (),
+        *,
+        over: str = "Hz",
+        log: bool = True,
+        ax: GivenAxes = None,
     ) -> Figure:
-        """Draw response spectra.
+        """Draw the power spectral densities of the responses.
 
         Parameters
         ----------
         channels, over, log
             As in `rao`.
+        ax : matplotlib Axes, or several, optional
+            One for each channel.
         """
 
-        return _figure(spectrum_chart(self._spectra(), channels, over=over, log=log))
+        return _figure(spectrum_chart(self.spectra(), channels, over=over, log=log), ax)
 
 
-def _figure(chart: Chart) -> Figure:
+def _figure(chart: Chart, ax: GivenAxes) -> Figure:
     from fowtio.report.plot import chart_figure  # loads matplotlib
 
-    return chart_figure(chart)
+    return chart_figure(chart, ax)
 
 
-def channel_statistics(found: Statistics) -> dict[str, dict[str, str | float]]:
+def channel_statistics(statistics: Statistics) -> dict[str, dict[str, Any]]:
     """Return the statistics of one load case by channel, with the keys of JSON and pandas."""
-    values = {key: getattr(found, attribute) for attribute, key in STATISTIC_KEYS.items()}
-    for attribute, errors in zip(ESTIMATES, found.standard_error.T, strict=True):
-        values[f"{STATISTIC_KEYS[attribute]}_standard_error"] = errors
-    return {
-        name: {"unit": found.units[k], **{key: float(row[k]) for key, row in values.items()}}
-        for k, name in enumerate(found.names)
-    }
+    return statistics_frame(statistics).to_dict("index")
+
+
+def statistics_frame(statistics: Statistics) -> pd.DataFrame:
+    """Return the statistics of one load case, with a row for each channel."""
+    channels = pd.Index(statistics.names, name="channel")
+    return pd.DataFrame({"unit": statistics.units, **statistics.columns()}, channels)
 
 
 def wave_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, fields, replace
-from functools import cached_property
 from pathlib import Path
+from textwrap import shorten
 from typing import Any
 
+import pandas as pd
 import xarray as xr
 
-from fowtio.alerts import Alert, by_severity, has_errors
+from fowtio.alerts import ERROR, WARNING, Alert, by_severity, counted, has_errors
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import (
@@ -22,32 +23,52 @@ from fowtio.analysis.load_case_points import (
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.errors import ModelError, require_type
-from fowtio.formats.results import to_dataset
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import entry_point
 from fowtio.report.html import alerts_html
 from fowtio.results import tables
 from fowtio.results.checks import assembly_alerts, loads_alerts
-from fowtio.results.dataset import attributes, variables
+from fowtio.results.dataset import case_dataset, study_dataset
 from fowtio.results.histories import synthesised_series
-from fowtio.results.labelled import Labelled
+from fowtio.results.labelled import Labelled, NaturalModes, StatisticsTable, statistics_frame
 from fowtio.study.building.model import build as read_model
 from fowtio.study.study_file import Study, load
-from model.describe import brief_repr
 from model.dynamics.settings import Settings
 
 
 class LabelledResult(LoadCaseResult, Labelled):
-    """The result of one load case, with tables, figures and time series."""
+    """The result of one load case, with labelled arrays, tables, figures and time series.
+
+    Attributes
+    ----------
+    case : LoadCase
+    rao, psd : xarray.DataArray
+    statistics, resultants
+        By channel, as in `statistics["TwrBsMyt"].std` and `resultants["PtfmHeel"].std`.
+    point : OperatingPoint
+        The equations and the mean position without waves.
+    """
 
     @classmethod
     def of(cls, result: LoadCaseResult) -> LabelledResult:
         """Wrap the result of a load case."""
-        return cls(**{item.name: getattr(result, item.name) for item in fields(result)})
+        values = _values(result)
+        values["all_statistics"] = StatisticsTable(**_values(result.all_statistics))
+        return cls(**values)
 
-    def case_results(self) -> tuple[LoadCaseResult, ...]:
-        """Return this result as a sequence."""
+    def __repr__(self) -> str:
+        return f"<Result of load case {self.case.name!r}: {tables.conditions_label(self.case)}>"
+
+    def _case_results(self) -> tuple[LoadCaseResult, ...]:
         return (self,)
+
+    def to_xarray(self) -> xr.Dataset:
+        """Return transfer functions, spectra and statistics, with the names of results.nc."""
+        return case_dataset([self]).squeeze("case")
+
+    def to_pandas(self, *, resultants: bool = False) -> pd.DataFrame:
+        """Return the statistics in SI units by channel; see `StudyResults.to_pandas`."""
+        return statistics_frame(self.all_statistics if resultants else self.statistics)
 
     def time_series(
         self, duration: float = 3600.0, step: float | None = None, seed: int = 1
@@ -72,6 +93,8 @@ class StudyResults(Results, Labelled):
     ----------
     model, cases, settings
         The input of the analysis.
+    rao, psd : xarray.DataArray
+        Those of all load cases, with the further dimension `case`.
     points : tuple of OperatingPoint
         With mean position and natural modes, in ascending order of wind speed.
     loads : tuple of LabelledResult
@@ -83,7 +106,11 @@ class StudyResults(Results, Labelled):
     loads: tuple[LabelledResult, ...]
     alerts: tuple[Alert, ...]
 
-    __repr__ = brief_repr
+    def __repr__(self) -> str:
+        names = shorten(", ".join(item.case.name for item in self.loads), 80)
+        severities = [alert.severity for alert in self.alerts]
+        alerts = ", ".join(counted(severities.count(kind), kind) for kind in (ERROR, WARNING))
+        return f"<Results of {counted(len(self), 'load case')} ({names}): {alerts}>"
 
     @classmethod
     def of(
@@ -104,9 +131,24 @@ class StudyResults(Results, Labelled):
             alerts=tuple(by_severity([*alerts, *loads_alerts(assembly.model, wrapped)])),
         )
 
-    def case_results(self) -> tuple[LoadCaseResult, ...]:
-        """Return the result of every load case."""
+    def _case_results(self) -> tuple[LoadCaseResult, ...]:
         return self.loads
+
+    def to_pandas(self, *, resultants: bool = False) -> pd.DataFrame:
+        """Return the statistics in SI units by `case` and `channel`, optionally with resultants.
+
+        The columns are `unit`, `mean`, `std`, `expected_maximum`, `expected_minimum`, `skewness`,
+        `kurtosis`, `zero_crossing_period` [s], `equivalent_range` and its `wohler_exponent`.
+        Columns such as `std_standard_error` hold the sampling errors, which are NaN unless
+        `Settings.standard_errors` asks for them.
+
+        Raises
+        ------
+        ValueError
+            No load case has a result.
+        """
+        frames = [item.to_pandas(resultants=resultants) for item in self.loads]
+        return pd.concat(frames, keys=[item.case.name for item in self.loads], names=["case"])
 
     def to_xarray(self) -> xr.Dataset:
         """Return everything that the file results.nc holds, in SI units.
@@ -114,7 +156,7 @@ class StudyResults(Results, Labelled):
         These are transfer functions, spectra and statistics of the load cases, natural modes,
         matrices, hydrodynamic coefficients and moorings. The attributes hold the settings.
         """
-        return to_dataset(variables(self, self.loads), attributes(self, self.loads, self.alerts))
+        return study_dataset(self, self.loads, self.alerts)
 
     def _repr_html_(self) -> str:
         summary = [tables.summary(self.loads)] if self.loads else []
@@ -165,64 +207,13 @@ def analyse(
 
 
 @entry_point
-def solve(model: Model, cases: Sequence[LoadCase] | None = None) -> tuple[LabelledResult, ...]:
-    """Return the result of each load case: `analyse(model, cases).loads`.
-
-    Examples
-    --------
-    >>> model = fowtio.build("my_study/oc4.fowt")
-    >>> fowtio.solve(model)[0].statistics.std
-    """
-    return analyse(model, cases).loads
-
-
-def channel_loads(
-    responses: Sequence[LabelledResult], duration: float | None = None
-) -> tuple[LabelledResult, ...]:
-    """Return results with expected extremes in a duration [s], by default that of their settings.
-
-    The results of `solve` already hold channels, spectra and statistics.
-
-    Examples
-    --------
-    >>> model = fowtio.build("my_study/oc4.fowt")
-    >>> three_hours = fowtio.channel_loads(fowtio.solve(model), duration=10800.0)
-    """
-    return tuple(
-        item
-        if duration is None or duration == item.settings.duration
-        else analyse(item.model, [item.case], replace(item.settings, duration=duration)).loads[0]
-        for item in responses
-    )
-
-
-def collect_results(model: Model, loads: Iterable[LoadCaseResult]) -> StudyResults:
-    """Return the results of single load cases as one study.
-
-    Raises
-    ------
-    ValueError
-        There are no results, or they do not all belong to this model and the same settings.
-    """
-    if not (loads := tuple(loads)):
-        raise ValueError("there are no results to write: the study has no load cases")
-    if any(item.model is not model or item.settings != loads[0].settings for item in loads):
-        raise ValueError("the results must all come from the given model and the same settings")
-    points = tuple(item.point for item in loads)
-    known = OperatingPoints(model=model, settings=loads[0].settings, cases=(), points=points)
-    return StudyResults.of(known.with_cases([item.case for item in loads]), loads)
-
-
-@entry_point
-def run_study(study: Study | str | Path, cases: Sequence[LoadCase] | None = None) -> StudyResults:
+def run_study(study: Study | str | Path) -> StudyResults:
     """Analyse a study as `fowtio run` does, which omits the load cases with an error alert.
 
     Parameters
     ----------
     study : Study, str or Path
         Study to analyse, or its file (.fowt, .fst).
-    cases : sequence of LoadCase, optional
-        Load cases in place of those of the study.
 
     Raises
     ------
@@ -234,7 +225,7 @@ def run_study(study: Study | str | Path, cases: Sequence[LoadCase] | None = None
     >>> results = fowtio.run_study("my_study/oc4.fowt")
     >>> results.plot.rao("PtfmPitch")
     """
-    assembly = as_assembly(build(study, cases=cases))
+    assembly = as_assembly(build(study))
     alerts = assembly_alerts(assembly)
     # An error can be known before a load case is solved, or only from its response.
     plausible = [c for c in assembly.cases if not has_errors(alerts, c.name)]
@@ -244,39 +235,31 @@ def run_study(study: Study | str | Path, cases: Sequence[LoadCase] | None = None
 
 
 class StudyModel(Model):
-    """A `Model` with read-only views of its study. They are no part of its value."""
+    """A `Model` that was built from a study, and so has load cases and settings."""
 
-    @cached_property
-    def _assembly(self) -> OperatingPoints:
-        return as_assembly(self)
+    @property
+    def cases(self) -> tuple[LoadCase, ...]:
+        """The load cases of the study."""
+        return self.source.load_cases if self.source else ()
 
-    case = property(lambda self: self.source.study)
-    deck = property(lambda self: self.source.deck)
-    cases = property(lambda self: self.source.load_cases)
-    points = property(lambda self: self._assembly.points)
-    at = property(lambda self: self._assembly.at)
-    at_state = property(lambda self: self._assembly.point_of)
-    alerts = property(lambda self: assembly_alerts(self._assembly))
+    def modes(self, wind_speed: float = 0.0) -> NaturalModes:
+        """Return the natural modes in operation at a wind speed [m/s], or parked in calm air.
+
+        As in `fowtio modes`, a load case at this wind speed gives the turbulence and the current.
+        """
+        settings = self.source.study.settings if self.source else Settings()
+        (point,) = assemble_model(self, cases_at_speeds(self.cases, [wind_speed]), settings).points
+        return NaturalModes(point)
 
 
 @entry_point
-def build(
-    study: Study | str | Path,
-    *,
-    cases: Sequence[LoadCase] | None = None,
-    speeds: Sequence[float] | None = None,
-    controlled: bool = True,
-) -> StudyModel:
+def build(study: Study | str | Path) -> StudyModel:
     """Read all files that a study names and return its floating turbine as a `Model`.
 
     Parameters
     ----------
     study : Study, str or Path
         A study, or its file (.fowt, .fst).
-    cases, speeds : optional
-        Load cases, or wind speeds [m/s], in place of the study's as the default of `analyse`.
-    controlled : bool
-        False omits the controller of the deck.
 
     Raises
     ------
@@ -290,12 +273,10 @@ def build(
     >>> model = fowtio.build(fowtio.load("my_study/oc4.fowt"))
     """
     require_type("study", study, Study | str | Path, "a study or its file; analyse takes a Model")
-    study = study if isinstance(study, Study) else load(study)
-    model = read_model(study if cases is None else replace(study, cases=tuple(cases)))
-    values: dict[str, Any] = {field.name: getattr(model, field.name) for field in fields(model)}
-    if speeds is not None and (source := model.source):
-        values["source"] = replace(source, load_cases=cases_at_speeds(source.load_cases, speeds))
-    if model.closed_loop and not controlled:
-        open_loop = tuple(turbine for turbine in model.turbines if not turbine.uses_controller)
-        values |= {"controller": None, "turbines": open_loop}
-    return StudyModel(**values)
+    model = read_model(study if isinstance(study, Study) else load(study))
+    return StudyModel(**_values(model))
+
+
+def _values(instance: Any) -> dict[str, Any]:
+    """Return the fields of a dataclass, from which to make one of a subclass."""
+    return {field.name: getattr(instance, field.name) for field in fields(instance)}

@@ -30,11 +30,10 @@ from fowtio.parallel import workers
 from fowtio.progress import entry_point, log
 from fowtio.report.quantities import compared_channels
 from fowtio.report.terminal import progress_line
-from fowtio.results.labelled import STATISTIC_KEYS
 from fowtio.results.study_results import analyse
 from model.dynamics.settings import Settings
 from model.loads.channels import ROTOR_CHANNELS
-from model.loads.statistics import ESTIMATES, Statistics, stack
+from model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics, stack
 from model.values import element
 
 FLOATER = ("platform", "hydro", "drag", "quadratic_damping", "additional", "mooring", "forces")

@@ -151,7 +151,8 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
 
     Examples
     --------
-    >>> cases = fowtio.read_load_cases("validation/oc4_deepcwind/load_cases.csv")
+    >>> from fowtio.study.load_case_table import read_load_cases
+    >>> cases = read_load_cases("validation/oc4_deepcwind/load_cases.csv")
     """
     path, conditions, alerts = Path(path), conditions or Conditions(), list[Alert]()
     rows = table_rows(path)

@@ -82,8 +82,9 @@ class Coefficient:
 
     Examples
     --------
-    >>> fowtio.Coefficient("AddBQuad", "surge sway")
-    >>> fowtio.Coefficient("Cd", "column*", maximum=2.0)
+    >>> from fowtio.study.parts import Coefficient
+    >>> Coefficient("AddBQuad", "surge sway")
+    >>> Coefficient("Cd", "column*", maximum=2.0)
     """
 
     kind: str = entry("Coefficient", _KIND, "diagonal damping term, or drag coefficient")

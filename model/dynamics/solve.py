@@ -102,17 +102,6 @@ class Solution:
         """Motion (..., n, q) per m/s of wind."""
         return to_input(self.motion, len(self.excitation.heading))
 
-    @property
-    def to_lateral(self) -> np.ndarray:
-        """Motion (..., n, q) per m/s of lateral wind."""
-        return to_input(self.motion, len(self.excitation.heading) + 1)
-
-    @property
-    def to_gradients(self) -> np.ndarray:
-        """Motion (..., 2, n, q) per 1/s of the vertical and the lateral wind gradient."""
-        first = len(self.excitation.heading) + 2
-        return np.stack([to_input(self.motion, first + k) for k in (0, 1)], axis=-3)
-
     @cached_property
     def covariance(self) -> np.ndarray:
         """Covariance (..., q, q) of the motions."""

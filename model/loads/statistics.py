@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from types import SimpleNamespace
 
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.describe import brief_repr
 from model.dynamics.dofs import reindex
 from model.frequencies import integration_weights
 from model.loads.channels import (
@@ -54,6 +54,18 @@ from model.turbine.control.response import THRUST
 
 ESTIMATES = ("mean", "std", "equivalent", "maximum", "minimum")
 """The attributes of `Statistics` that have a standard error, in the order of its last axis."""
+STATISTIC_KEYS = {
+    "mean": "mean",
+    "std": "std",
+    "maximum": "expected_maximum",
+    "minimum": "expected_minimum",
+    "skewness": "skewness",
+    "kurtosis": "kurtosis",
+    "zero_crossing_period": "zero_crossing_period",
+    "equivalent": "equivalent_range",
+    "exponent": "wohler_exponent",
+}
+"""By attribute of `Statistics`, its name in JSON, pandas, xarray and workbooks."""
 CONSTANT_AMPLITUDE = 1e-3
 """The `nonlinearity` of a response to a regular wave: towards 0, all amplitudes become √2 σ."""
 _ONE_FREQUENCY = 0.99  # m2² / (m0 m4), about the share of the variance at the wave frequency
@@ -75,9 +87,21 @@ _CHANNEL_AXIS = {
 }
 
 
+class ChannelStatistics(SimpleNamespace):
+    """The statistics of one channel: `unit` and the attributes that `Statistics.columns` names."""
+
+    def __repr__(self) -> str:
+        shown = (STATISTIC_KEYS[name] for name in ESTIMATES)
+        with np.printoptions(formatter={"float": "{:.4g}".format}, threshold=6):
+            values = ", ".join(f"{key}={np.array2string(vars(self)[key])}" for key in shown)
+        return f"<Statistics in {self.unit}: {values}>"
+
+
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Statistics:
     """Statistics of c channels in SI units. A leading axis holds load cases.
+
+    `statistics["TwrBsMyt"].std` is a statistic of one channel, with the names of `columns`.
 
     A resultant (`model.loads.resultants`) has the magnitude of the mean vector and the minimum 0.
     Its standard deviation, DEL and maximum are each that of the worst direction.
@@ -129,7 +153,23 @@ class Statistics:
     cross_moments: Mapping[str, np.ndarray] = field(default_factory=dict)
     vector_factors: Mapping[str, np.ndarray] = field(default_factory=dict)
 
-    __repr__ = brief_repr
+    def __repr__(self) -> str:
+        return f"<Statistics of {', '.join(self.names)}>"
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self.names)
+
+    def __getitem__(self, name: str) -> ChannelStatistics:
+        k = self.index(name)
+        values = {key: column.take(k, axis=-1) for key, column in self.columns().items()}
+        return ChannelStatistics(unit=self.units[k], **values)
+
+    def columns(self) -> dict[str, np.ndarray]:
+        """Return the statistics (..., c) and their standard errors by their names in outputs."""
+        values = {key: getattr(self, attribute) for attribute, key in STATISTIC_KEYS.items()}
+        for k, attribute in enumerate(ESTIMATES):
+            values[f"{STATISTIC_KEYS[attribute]}_standard_error"] = self.standard_error[..., k]
+        return values
 
     @property
     def std(self) -> np.ndarray:

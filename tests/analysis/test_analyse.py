@@ -97,12 +97,12 @@ def test_run_loads_and_python_agree(cli, study, results, tmp_path):
 
 
 def test_the_files_hold_settings_standard_errors_and_one_mean_power(results, tmp_path):
-    fowtio.write_results(results.model, results.loads, tmp_path, figures=False)
+    fowtio.write_results(results, tmp_path, figures=False)
     power = results.to_pandas().loc["rated", "GenPwr"]
     assert power.std_standard_error > 0
     data = fowtio.read(tmp_path / "results.nc")
     assert fowtio.Settings(**json.loads(data.settings)) == results.settings
-    assert data.std_standard_error.sel(state="rated", channel="GenPwr") == power.std_standard_error
+    assert data.std_standard_error.sel(case="rated", channel="GenPwr") == power.std_standard_error
     book = openpyxl.load_workbook(tmp_path / "results.xlsx")
 
     def numbers(sheet, label):
@@ -113,7 +113,12 @@ def test_the_files_hold_settings_standard_errors_and_one_mean_power(results, tmp
         power[["mean", "std"]].tolist()
     )
     assert numbers("Statistics", "GenPwr") == numbers("Rotor", "Generator power [MW]")
-    assert numbers("Standard errors", "GenPwr")[1] == pytest.approx(power.std_standard_error)
+    sheet = pd.read_excel(tmp_path / "results.xlsx", "Statistics", header=1, index_col=[0, 1])
+    assert sheet.index.names == results.to_pandas().index.names == ["case", "channel"]
+    assert [name.removesuffix(" [s]") for name in sheet] == list(power.index)
+    assert set(power.index) <= set(data.variables)
+    in_megawatts = sheet.std_standard_error["rated", "GenPwr"]
+    assert 1e6 * in_megawatts == pytest.approx(power.std_standard_error)
     assert ("Seed", "7") in [row[:2] for row in book["Settings"].values]
     page = (tmp_path / "report.html").read_text("utf-8")
     assert "NRealisations" in page
@@ -141,7 +146,7 @@ def test_a_case_among_many_wind_speeds(oc4):
 
 def test_a_parked_case_has_its_own_operating_point(oc4, mixed):
     """The study operates at this wind speed. Feathered blades have a small part of that thrust."""
-    (parked,) = fowtio.channel_loads(fowtio.solve(oc4.model, [mixed["parked"].case]))
+    (parked,) = fowtio.analyse(oc4.model, [mixed["parked"].case])
     assert_same(parked.all_statistics, mixed["parked"].all_statistics)
     mean = mixed.to_pandas()["mean"].xs("TwrBsMyt", level="channel")
     assert abs(mean["parked"]) < 0.05 * mean["operating"]
@@ -152,37 +157,33 @@ def test_a_wind_beyond_the_turbine_data_is_refused(oc4):
         fowtio.analyse(oc4.model, [load_case("light", 5.0)])
 
 
-def test_channel_loads_takes_another_duration(mixed):
-    (longer,) = fowtio.channel_loads(mixed.loads[:1], 10800.0)
-    assert longer.settings.duration == 10800
-    assert np.all(longer.statistics.maximum > mixed[0].statistics.maximum)
-
-
 def test_each_load_case_keeps_its_grid_and_channels_in_the_files(mixed, tmp_path):
     assert not np.array_equal(mixed[0].omega, mixed[1].omega)
     assert mixed[0].channels.names != mixed[1].channels.names
-    fowtio.write_results(mixed.model, mixed.loads, tmp_path / "out", figures=False, report=False)
+    fowtio.write_results(mixed, tmp_path / "out", figures=False, report=False)
     path = tmp_path / "out/results.nc"
     data = fowtio.read(path)
-    data[["wind_spectrum", "std"]].to_netcdf(tmp_path / "small.nc", engine="h5netcdf")
+    data[["wind_psd", "std"]].to_netcdf(tmp_path / "small.nc", engine="h5netcdf")
     fowtio.convert(tmp_path / "small.nc", tmp_path / "csv")
-    table = pd.read_csv(tmp_path / "csv/wind_spectrum.csv", index_col="state").dropna()
+    table = pd.read_csv(tmp_path / "csv/wind_psd.csv", index_col="case").dropna()
     for item, side in zip(mixed, read_source(path, "file").sides, strict=True):
-        pitch = data.spectrum.sel(state=item.case.name, channel="PtfmPitch")
+        pitch = data.psd.sel(case=item.case.name, channel="PtfmPitch")
         assert 1 / pitch.idxmax() == pytest.approx(item.peak_period[side.names.index("PtfmPitch")])
-        np.testing.assert_array_equal(side.spectra.omega, item.omega)
-        np.testing.assert_array_equal(side.spectra.values, item.spectra)
-        assert sorted(side.spectra.natural.values()) == sorted(item.point.modes.frequency)
+        # The file holds Hz and periods, so each value is rounded twice.
+        np.testing.assert_allclose(side.spectra.omega, item.omega, rtol=1e-15)
+        np.testing.assert_allclose(side.spectra.values, item.spectra, rtol=1e-15)
+        natural = sorted(side.spectra.natural.values())
+        np.testing.assert_allclose(natural, sorted(item.point.modes.frequency), rtol=1e-15)
         np.testing.assert_allclose(2 * np.pi * table.frequency[item.case.name], item.omega)
 
 
 def test_results_of_a_model_without_files_are_written(oc4, mixed, tmp_path):
     model = replace(oc4.model, source=None)
     found = fowtio.analyse(model, [load_case("sea")])
-    fowtio.write_results(model, found.loads, tmp_path, figures=False)
+    fowtio.write_results(found, tmp_path, figures=False)
     assert fowtio.read(tmp_path / "results.nc").title == "Model built in Python"
-    with pytest.raises(ValueError, match="from the given model"):
-        fowtio.write_results(model, mixed.loads, tmp_path)
+    with pytest.raises(TypeError, match="analyse returns"):
+        fowtio.write_results(mixed.loads, tmp_path)
 
 
 def test_solved_batches_are_released(oc4, monkeypatch):

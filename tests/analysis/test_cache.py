@@ -12,6 +12,7 @@ import fowtio
 from fowtio import cache
 from fowtio.analysis.analyse import analyse
 from fowtio.analysis.operating_point import operating_points
+from fowtio.forces import Force
 from model.loads.periodic import Harmonics
 from model.values import fingerprint
 
@@ -77,7 +78,7 @@ def test_keys_tell_shapes_types_and_every_element_apart():
 
 def test_code_of_the_user_has_no_key():
     @dataclass(frozen=True)
-    class Spring(fowtio.Force):
+    class Spring(Force):
         stiffness: float
 
     assert cache.content_key((1.0, Spring(2.0))) is None

@@ -11,9 +11,12 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.errors import CaseError, FormatError
+from fowtio.export.fmu.check import check_fmu
 from fowtio.formats.deck.account.entries import account
 from fowtio.formats.openfast.discon import read_discon
 from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.results.checks import assembly_alerts
 from fowtio.results.report.figures import drawings
 from fowtio.results.report.run import write_results
 from fowtio.study.from_files import write_files_study
@@ -62,7 +65,11 @@ def test_files_give_the_responses_of_their_deck(floater):
         found, expected = (result.statistics.select(CHANNELS) for result in (ours, theirs))
         assert found.std == pytest.approx(expected.std, rel=0.1)
         assert found.mean == pytest.approx(expected.mean, rel=0.05)
-    assert not {a.code for a in of_files.model.alerts} & {"open_loop", "linearisation", "inflow"}
+    assert not {a.code for a in assembly_alerts(of_files)} & {
+        "open_loop",
+        "linearisation",
+        "inflow",
+    }
 
 
 def test_the_steady_closed_loop_is_at_the_trim_of_openfast(spar):
@@ -115,14 +122,14 @@ def test_holding_the_rotor_in_turbulence_is_a_warning(spar):
 def test_a_locked_generator_is_named():
     study = fowtio.load(VALIDATION / "oc4_deepcwind/oc4_files.fowt")
     parts = replace(study.parts, controller=VALIDATION / "oc4_deepcwind/input/DISCON.IN")
-    with pytest.raises(fowtio.CaseError, match="GenDOF True"):
+    with pytest.raises(CaseError, match="GenDOF True"):
         fowtio.build(replace(study, parts=parts, linearisations=study.linearisations[:2]))
 
 
 def test_a_missing_rotor_table_is_named(spar, tmp_path):
     study = spar.source.study
     parts = replace(study.parts, controller=Path(shutil.copy(study.parts.controller, tmp_path)))
-    with pytest.raises(fowtio.FormatError, match="PerfFileName"):
+    with pytest.raises(FormatError, match="PerfFileName"):
         fowtio.build(replace(study, parts=parts))
 
 
@@ -206,7 +213,7 @@ def test_rosco_s_linearisations_float_at_their_operating_points(rosco, tmp_path)
 @pytest.mark.extended
 def test_the_fmu_of_rosco_s_linearisations_has_the_controller(rosco, tmp_path):
     exported = fowtio.export_fmu(fowtio.build(rosco), tmp_path / "rosco.fmu", wind_speeds=[14.0])
-    assert [finding.passed for finding in fowtio.check_fmu(exported)] == [True, True]
+    assert [finding.passed for finding in check_fmu(exported)] == [True, True]
     series = fmpy.simulate_fmu(str(tmp_path / "rosco.fmu"), stop_time=900, output_interval=0.5)
     assert series["Rotor.Speed"].mean() == pytest.approx(0.79168, rel=0.02)  # PC_RefSpd
     assert series["Rotor.BladePitch"].std() > np.radians(1.0)
@@ -220,7 +227,7 @@ def test_with_lateral_damping_the_check_compares_every_channel(rosco, tmp_path):
     study = replace(rosco, cases=(replace(rosco.cases[0], wind_speed=18.0),))
     model = replace(fowtio.build(study), additional=damping)
     exported = fowtio.export_fmu(model, tmp_path / "rosco.fmu", wind_speeds=[18.0])
-    finding = fowtio.check_fmu(exported)[-1]
+    finding = check_fmu(exported)[-1]
     assert finding.passed
     assert "not compared" not in finding.text
     assert exported.linearised.result.statistics.select(["T_a[1]"]).minimum == 0
@@ -252,7 +259,7 @@ def test_a_resonance_in_a_negligible_channel_is_no_warning(planar):
 def test_the_report_of_planar_files(planar, tmp_path):
     panels = next(drawings(planar, planar.loads)).figure.panels
     assert [p.title.split()[0] for p in panels[:4]] == ["Surge", "Heave", "Pitch", "Tower"]
-    write_results(planar.model, planar, tmp_path, figures=False)
+    write_results(planar, tmp_path, figures=False)
     page = (tmp_path / "report.html").read_text(encoding="utf-8")
     assert all(
         f"Contributions to the equation of motion, 14 m/s ({name})" in page

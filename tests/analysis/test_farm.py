@@ -12,6 +12,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.farm.analyse import farm_points
+from fowtio.errors import CaseError, FormatError
 from fowtio.results.report.farm import anchor_loads
 from model.conventions import PLATFORM_DOFS, turn_about_z
 from model.dynamics.coupled import OnBody
@@ -230,7 +231,7 @@ def test_the_ambient_wind_of_the_farm_replaces_that_of_the_turbines(folder):
 
 def test_a_deck_that_turns_a_floater_is_refused(folder):
     change(folder.parent / "oc4_deepcwind/input/ElastoDyn.dat", "0   PtfmYaw ", "180   PtfmYaw ")
-    with pytest.raises(fowtio.FormatError, match=r"(?s)PtfmYaw.*Heading in table FLOATERS"):
+    with pytest.raises(FormatError, match=r"(?s)PtfmYaw.*Heading in table FLOATERS"):
         fowtio.build_farm(folder / "input/pair.fstf")
 
 
@@ -270,5 +271,5 @@ def test_other_commands_refuse_a_farm(cli, command, tmp_path, monkeypatch):
 )
 def test_wrong_tables_are_refused(folder, old, new, message):
     change(folder / "pair.fowt", old, new)
-    with pytest.raises(fowtio.CaseError, match=message):
+    with pytest.raises(CaseError, match=message):
         fowtio.load(folder / "pair.fowt")

@@ -10,7 +10,10 @@ import pytest
 from lin_samples import planar, without_outputs
 
 import fowtio
+from fowtio.errors import CaseError
 from fowtio.formats.openfast.fast7 import read_records
+from fowtio.results.checks import assembly_alerts
+from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.study_file import LinearisationEntry
 from fowtio.study.turbine import lin_files
 
@@ -53,7 +56,7 @@ def analysed(case):
 
 
 def warning_codes(results):
-    return {alert.code for alert in results.model.alerts if alert.severity != "info"}
+    return {alert.code for alert in assembly_alerts(results) if alert.severity != "info"}
 
 
 @pytest.fixture
@@ -101,7 +104,7 @@ def test_a_missing_thrust_is_estimated_with_a_warning_or_given(change):
 
 def test_planar_files_without_the_thrust_ask_for_it_in_the_words_of_fast_v7(change):
     change(lambda record: planar(without_outputs(record, "RotThrust")))
-    with pytest.raises(fowtio.CaseError, match=r"Thrust is missing.*RotThrust") as error:
+    with pytest.raises(CaseError, match=r"Thrust is missing.*RotThrust") as error:
         fowtio.build(study("without_water", 18))
     assert "LinInputs" not in str(error.value)
 
@@ -109,7 +112,7 @@ def test_planar_files_without_the_thrust_ask_for_it_in_the_words_of_fast_v7(chan
 def test_first_order_files_with_undeflected_blades_need_elastodyn():
     row = LinearisationEntry(wind_speed=18.0, files=(SPAR / "fast7/flexible_first_order_U18.lin",))
     case = replace(study("system", 18), linearisations=(row,))
-    with pytest.raises(fowtio.CaseError, match=r"EDFile is missing.*MdlOrder 2"):
+    with pytest.raises(CaseError, match=r"EDFile is missing.*MdlOrder 2"):
         fowtio.build(case)
     elastodyn = fowtio.read_deck(SPAR / "input/oc3.fst").elastodyn.path
     results = analysed(replace(case, geometry={}, parts=replace(case.parts, elastodyn=elastodyn)))
@@ -138,6 +141,6 @@ def test_a_missing_wind_input_is_a_warning(change):
 def test_a_gross_imbalance_is_an_error_in_every_wind():
     case = study("turbine", 9, 18)
     light = replace(case, parts=replace(case.parts, platform_mass=6.9e6))  # 7 % of the buoyancy
-    (alert,) = (a for a in fowtio.build(light).alerts if a.code == "balance")
+    (alert,) = (a for a in assembly_alerts(assemble_study(light)) if a.code == "balance")
     assert (alert.severity, alert.states) == ("error", ("U9", "U18"))
     assert re.findall(r"\d+", alert.message) == ["7"]

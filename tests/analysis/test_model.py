@@ -251,7 +251,7 @@ def test_a_model_written_in_python_is_a_linear_oscillator_in_heave():
     inside = (w > omega[0]) & (w < omega[-1])
     np.testing.assert_allclose(rao[inside], exact[inside], rtol=1e-5)  # single precision
     assert results[0].point.mean.offset == pytest.approx(0.0, abs=1e-9)
-    assert "no_moorings" in {alert.code for alert in fowtio.all_alerts(model, results)}
+    assert "no_moorings" in {alert.code for alert in results.alerts}
 
 
 @pytest.mark.parametrize("name", ["hydro.density", "mooring.density", "mooring.gravity"])

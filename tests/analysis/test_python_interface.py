@@ -1,11 +1,14 @@
-"""Outputs of a model that was changed in Python, and the messages for wrong arguments."""
+"""Labelled results, outputs of a changed model, and the messages for wrong arguments."""
 
 import pickle
 from dataclasses import replace
 
+import numpy as np
 import pytest
+from matplotlib.figure import Figure
 
 import fowtio
+from fowtio.results.study_results import StudyResults
 
 SEA = fowtio.SeaState(significant_height=4.0, peak_period=10.0)
 CASE = fowtio.LoadCase(name="sea", wind_speed=0.0, turbulence=None, sea=SEA, hours=8766.0)
@@ -84,3 +87,73 @@ def test_a_gain_of_the_wrong_sign(spar):
     case = replace(CASE, wind_speed=18.0, turbulence="B")
     with pytest.raises(fowtio.ModelError, match="diverges at 18 m/s"):
         fowtio.analyse(model, [case], fowtio.Settings(realisations=16, seed=3))
+
+
+def test_the_psd_per_hertz_is_the_squared_rao_times_the_wave_spectrum(oc4_loads):
+    storm = oc4_loads["storm"]
+    rao = storm.rao.sel(channel="PtfmHeave", heading=30.0)
+    assert storm.rao.dims == ("channel", "heading", "frequency")
+    assert (rao.unit, rao.frequency.units, rao.heading.units) == ("m", "Hz", "deg")
+    # In long waves, the floater follows the water surface.
+    assert complex(rao.interp(frequency=0.01)) == pytest.approx(1.0, abs=0.05)
+
+    waves = storm.to_xarray().wave_psd.sel(heading=30.0)
+    assert 4 * waves.integrate("frequency") ** 0.5 == pytest.approx(7.0, rel=0.01)  # Hs
+    assert 1 / waves.idxmax() == pytest.approx(12.0, rel=0.02)  # Tp
+    # The third-order part of the drag adds a little to the linear response.
+    linear = (abs(rao) ** 2 * waves).integrate("frequency")
+    assert storm.psd.sel(channel="PtfmHeave").integrate("frequency") == pytest.approx(
+        linear, rel=0.01
+    )
+
+
+def test_the_psd_integrates_to_the_variance(oc4_loads):
+    result = oc4_loads["operating"]
+    for channel in ("PtfmPitch", "TwrBsMyt", "T[2]"):
+        variance = float(result.psd.sel(channel=channel).integrate("frequency"))
+        assert variance == pytest.approx(result.statistics[channel].std ** 2, rel=1e-6)
+
+
+def test_a_statistic_has_one_name_everywhere(oc4, oc4_loads):
+    results = StudyResults.of(oc4, oc4_loads.values())
+    table, data = results.to_pandas(), results.to_xarray()
+    assert table.index.names == ["case", "channel"]
+    position = list(oc4_loads).index("storm")
+    for name in table.columns.drop("unit"):
+        expected = table.loc[("storm", "TwrBsMyt"), name]
+        assert getattr(results["storm"].statistics["TwrBsMyt"], name) == expected
+        assert getattr(results.statistics["TwrBsMyt"], name)[position] == expected
+        assert data[name].sel(case="storm", channel="TwrBsMyt") == expected
+    assert results.rao.dims == ("case", "channel", "heading", "frequency")
+    with pytest.raises(KeyError, match="there are PtfmSurge"):
+        results["storm"].statistics["Pitch"]
+
+
+def test_the_modes_of_a_model_follow_the_wind_and_a_change(oc4_folder):
+    model = fowtio.build(oc4_folder / "oc4.fowt")
+    parked = model.modes().to_pandas()
+    assert parked.period["heave"] == pytest.approx(17.07, rel=0.01)  # OpenFAST's free decay
+    np.testing.assert_allclose(parked.period * parked.frequency, 1.0)
+    operating = model.modes(11.0).to_pandas()
+    assert operating.damping_ratio["pitch"] > 3 * parked.damping_ratio["pitch"]
+    longer = model.with_value("mooring.length", 845.0)
+    assert longer.modes().to_pandas().period["surge"] > 1.05 * parked.period["surge"]
+    assert longer.cases == model.cases
+    assert "mooring.length" in repr(longer)
+    assert "heave" in repr(model.modes())
+    assert "<table" in model.modes()._repr_html_()
+
+
+def test_results_are_drawn_on_given_axes(oc4_loads):
+    storm, figure = oc4_loads["storm"], Figure()
+    magnitude, phase, density = figure.subplots(3)
+    assert storm.plot.rao("PtfmHeave", ax=[magnitude, phase]) is figure
+    oc4_loads["operating"].plot.rao("PtfmHeave", ax=magnitude)
+    storm.plot.psd("PtfmHeave", ax=density)
+    first, second = magnitude.lines
+    np.testing.assert_allclose(first.get_ydata(), abs(storm.rao.sel(channel="PtfmHeave"))[0])
+    assert first.get_color() != second.get_color()
+    assert len(phase.lines) == 1
+    np.testing.assert_allclose(density.lines[0].get_ydata(), storm.psd.sel(channel="PtfmHeave"))
+    with pytest.raises(ValueError, match="needs 2 or 4"):
+        storm.plot.rao(["PtfmHeave", "PtfmPitch"], ax=density)

@@ -14,8 +14,10 @@ import pytest
 from fast7_samples import DOF_NAMES, fast7_model, fast7_text
 
 import fowtio
-from fowtio.errors import CaseError, ModelError
+from fowtio.analysis.load_case_points import as_assembly
+from fowtio.errors import CaseError, FormatError, ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.results.checks import assembly_alerts
 from model.conventions import PLATFORM_DOFS
 from model.turbine.structure.matrices import structural_matrices
 from model.turbine.structure.tower import TOWER_MODES
@@ -200,7 +202,7 @@ def test_parked_floater_with_a_turbine_on_dampers_and_another_tower_mode(study, 
 def test_estimated_rotor_damping_keeps_roll_stable_in_high_wind(study):
     files = row(24, "turbine/U24/m.[1-4].lin")
     model = fowtio.build(study(FLOATER, WHOLE, files, cases=["a 24 - 2 8 -"]))
-    assert model.points[0].modes.damping_ratio.min() > 0
+    assert model.modes(24.0).to_pandas().damping_ratio.min() > 0
 
 
 def test_unknown_dampers_are_estimated(study, oc4):
@@ -262,10 +264,14 @@ def test_wrong_or_missing_values_are_named(study, values, rows, message):
         fowtio.analyse(fowtio.build(study(values, *rows)))
 
 
+def alerts_of(model):
+    return assembly_alerts(as_assembly(model))
+
+
 def test_what_the_files_cannot_give_is_reported(study):
     total = {"PtfmMass": 1.4072e7}  # wrongly with the turbine
     model = fowtio.build(study(FLOATER | total, ALONE, cases=["storm 40 B 8 12 parked"]))
-    warnings = {a.code: a.message for a in model.alerts if a.severity == "warning"}
+    warnings = {a.code: a.message for a in alerts_of(model) if a.severity == "warning"}
     assert "no wind loads" in warnings["wind"]
     assert "sinks" in warnings["balance"]
     with pytest.raises(ModelError, match=r"tower\.stiffness_fa cannot be changed"):
@@ -347,7 +353,7 @@ def test_init_finds_the_files_and_marks_the_rest(template, tmp_path, cli):
 @pytest.mark.parametrize(("second", "warned"), [("a", True), ("A", True), ("+a", False)])
 def test_duplicate_load_case_names(study, second, warned):
     model = fowtio.build(study(DECK, cases=["a 0 - 2 8 -", f"{second} 0 - 1 14 -"]))
-    assert any(alert.code == "duplicate_name" for alert in model.alerts) == warned
+    assert any(alert.code == "duplicate_name" for alert in alerts_of(model)) == warned
     assert sum(len(case.seas) for case in model.cases) == 2
 
 
@@ -419,5 +425,5 @@ def test_tower_and_blade_files_are_found_beside_an_edfile_but_not_in_a_deck(stud
     model = fowtio.build(study(FLOATER | {"EDFile": path}))
     assert sum("beside this one" in str(note) for note in model.source.notes) == 2
     assert {"elastodyn_blade", "elastodyn_tower"} <= {e.module for e in model.source.inputs}
-    with pytest.raises(fowtio.FormatError, match="an existing file for TwrFile"):
+    with pytest.raises(FormatError, match="an existing file for TwrFile"):
         fowtio.read_deck(folder / "oc4.fst")

@@ -9,6 +9,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.forces import Channel, ConstantMatrices, Force, LinearisedForce, LinearTerms
 
 pytestmark = pytest.mark.extended
 
@@ -63,18 +64,18 @@ def test_a_failed_iteration_names_load_case_force_and_residual(page):
 
 @pytest.mark.parametrize(("dof", "message"), [("haeve", "unknown degrees"), ("buoy.x", "mass")])
 def test_wrong_degrees_of_freedom(page, dof, message):
-    spring = fowtio.ConstantMatrices("spring", [dof], stiffness=[[1e5]])
+    spring = ConstantMatrices("spring", [dof], stiffness=[[1e5]])
     with pytest.raises(fowtio.ModelError, match=message):
         fowtio.analyse(replace(page.model, forces=(spring,)), [page.swell])
 
 
-class Spring(fowtio.Force):
+class Spring(Force):
     """A spring whose linear terms omit its stiffness."""
 
     name, dofs = "spring", ("surge",)
 
     def __init__(self, **terms):
-        self.given = fowtio.LinearTerms(**terms)
+        self.given = LinearTerms(**terms)
 
     def static(self, position):
         return 1e6 - 3e5 * position, [[3e5]]
@@ -83,8 +84,8 @@ class Spring(fowtio.Force):
         return self.given
 
 
-class IteratedSpring(Spring, fowtio.LinearisedForce):
-    linearise = fowtio.Force.linearise
+class IteratedSpring(Spring, LinearisedForce):
+    linearise = Force.linearise
 
     def update(self, motion, coefficients):
         return np.ones(len(motion.mean))
@@ -100,7 +101,7 @@ def with_force(page, force):
 @pytest.mark.parametrize("kind", [Spring, IteratedSpring])
 def test_the_static_stiffness_acts_on_modes_and_response(page, kind):
     """The grids differ with the initial damping; each is accurate to 0.2 %."""
-    matrices = fowtio.ConstantMatrices(
+    matrices = ConstantMatrices(
         "spring", ["surge"], stiffness=[[3e5]], damping=[[1e6]], force=[1e6]
     )
     found, expected = (with_force(page, f)[0] for f in (kind(damping=[[1e6]]), matrices))
@@ -115,8 +116,8 @@ def test_the_static_stiffness_acts_on_modes_and_response(page, kind):
 @pytest.mark.parametrize(
     ("force", "text"),
     [
-        (fowtio.ConstantMatrices("stay", ["tower_ss2"], stiffness=[[1e6]]), "has no effect"),
-        (fowtio.ConstantMatrices("pull", ["tower_fa1"], force=[1e5]), "tower loads do not"),
+        (ConstantMatrices("stay", ["tower_ss2"], stiffness=[[1e6]]), "has no effect"),
+        (ConstantMatrices("pull", ["tower_fa1"], force=[1e5]), "tower loads do not"),
         (IteratedSpring(damping=[[-3e6]]), "surge is unstable"),
         (IteratedSpring(stiffness=[[-3e5]]), "statically unstable in surge"),
     ],
@@ -138,7 +139,7 @@ def test_a_copy_of_the_floater_responds_like_the_floater(page):
 
 
 def surge_force(**members):
-    return type("Mine", (fowtio.Force,), {"name": "mine", "dofs": ("surge",)} | members)()
+    return type("Mine", (Force,), {"name": "mine", "dofs": ("surge",)} | members)()
 
 
 @pytest.mark.parametrize(
@@ -163,7 +164,7 @@ def test_a_tangent_that_does_not_represent_its_force(page, static, warns):
         (surge_force(linearize=None), "rename its method"),
         (surge_force(dofs="surge"), "expected a tuple"),
         (surge_force(static=lambda _, x: -x), "static must return"),
-        (surge_force(channels=lambda *_: [fowtio.Channel("F", "N", 0, [1, 2])]), "one coefficient"),
+        (surge_force(channels=lambda *_: [Channel("F", "N", 0, [1, 2])]), "one coefficient"),
     ],
 )
 def test_a_wrong_force_is_named_instead_of_an_input_file(page, force, message):

@@ -24,6 +24,7 @@ from PIL import Image
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.formats.results import write_netcdf
 from fowtio.report.chart import COLOURS
 from fowtio.report.provenance import input_table, sha256
@@ -31,7 +32,7 @@ from fowtio.report.table import ROW, Column, Table, columns, joined, number
 from fowtio.report.workbook import write_workbook
 from fowtio.resources import template_folder
 from fowtio.results import tables
-from fowtio.results.dataset import attributes, variables
+from fowtio.results.dataset import study_dataset
 from fowtio.results.inputs import input_files
 from fowtio.results.report.run import write_results
 from fowtio.results.report.workbook import workbook_sheets
@@ -45,6 +46,13 @@ from model.timeseries.synthesis import synthesise
 pytestmark = pytest.mark.extended
 
 
+def results_of(model, loads):
+    """Return solved load cases as the results of a study."""
+    points = tuple(item.point for item in loads)
+    known = OperatingPoints(model=model, settings=loads[0].settings, cases=(), points=points)
+    return StudyResults.of(known.with_cases([item.case for item in loads]), loads)
+
+
 @pytest.fixture(scope="module")
 def loads(oc4_loads):
     """A state with waves and turbulence, and one with oblique waves alone."""
@@ -55,7 +63,7 @@ def loads(oc4_loads):
 def folder(oc4, loads, tmp_path_factory):
     """Everything written once."""
     path = tmp_path_factory.mktemp("results") / "oc4"
-    written = write_results(oc4.model, loads, path, images=True, sheets=True)
+    written = write_results(results_of(oc4.model, loads), path, images=True, sheets=True)
     assert written
     assert all(p.is_file() for p in written)
     assert sorted(written) == sorted(p for p in path.rglob("*") if p.is_file())
@@ -89,7 +97,7 @@ def test_results_fail_whole(oc4, loads, tmp_path, monkeypatch, existing):
         (tmp_path / "out").mkdir()
         (tmp_path / "out" / "results.nc").write_text("old")
     with pytest.raises(OSError, match="no space"):
-        write_results(oc4.model, loads, tmp_path / "out", figures=False)
+        write_results(results_of(oc4.model, loads), tmp_path / "out", figures=False)
     left = [p for p in tmp_path.rglob("*") if p.is_file()]
     assert [p.read_text() for p in left] == (["old"] if existing else [])
     assert [p.name for p in tmp_path.iterdir()] == (["out"] if existing else [])
@@ -100,7 +108,9 @@ def test_results_replace_those_of_the_earlier_run(oc4, loads, folder, tmp_path):
     shutil.copytree(folder, tmp_path / "out")
     for mine in ("notes.txt", "figures/mine.png"):
         (tmp_path / "out" / mine).write_text("keep")
-    written = write_results(oc4.model, loads, tmp_path / "out", figures=False, report=False)
+    written = write_results(
+        results_of(oc4.model, loads), tmp_path / "out", figures=False, report=False
+    )
     files = {p.relative_to(tmp_path / "out").as_posix() for p in written}
     assert files == {"results.nc", "results.xlsx"}
     there = {p for p in (tmp_path / "out").rglob("*") if p.is_file()}
@@ -109,7 +119,7 @@ def test_results_replace_those_of_the_earlier_run(oc4, loads, folder, tmp_path):
 
 def test_no_states_is_an_error(oc4, tmp_path):
     with pytest.raises(ValueError, match="no load cases"):
-        write_results(oc4.model, [], tmp_path / "out")
+        write_results(StudyResults.of(oc4, []), tmp_path / "out")
 
 
 class TestTable:
@@ -245,45 +255,45 @@ def complex_variable(data, name):
 
 class TestNetcdf:
     def test_responses_round_trip(self, data, loads):
-        to_wave, to_wind = (
-            complex_variable(data, "channel_to_wave"),
-            complex_variable(data, "dof_to_wind"),
-        )
+        to_wave, to_wind = (complex_variable(data, "rao"), complex_variable(data, "rao_wind"))
         for item in loads:
             name = item.case.name
-            np.testing.assert_array_equal(to_wave.sel(state=name).values, item.channels.to_wave)
-            np.testing.assert_array_equal(to_wind.sel(state=name).values, item.response.to_wind)
-            np.testing.assert_array_equal(data.spectrum.sel(state=name).values, item.spectra)
-            np.testing.assert_array_equal(data["std"].sel(state=name).values, item.statistics.std)
-            assert data.wave_heading.sel(state=name).values == item.response.excitation.heading
+            np.testing.assert_array_equal(to_wave.sel(case=name).values, item.channels.to_wave)
+            np.testing.assert_array_equal(to_wind.sel(case=name).values, item.channels.to_wind)
+            np.testing.assert_array_equal(data.psd.sel(case=name).values, 2 * np.pi * item.spectra)
+            np.testing.assert_array_equal(data["std"].sel(case=name).values, item.statistics.std)
+            assert data.heading.sel(case=name).values == pytest.approx(
+                np.degrees(item.case.sea.heading)
+            )
 
     def test_model_round_trip(self, data, oc4):
         for k, point in enumerate(oc4.points):
             np.testing.assert_array_equal(data.mean_offset.values[k], [*point.mean_offset.values()])
             np.testing.assert_array_equal(data.stiffness.values[k], point.mean.stiffness)
-            mass = data.contribution_mass.values[k].sum(axis=0)
+            mass = data.mass.values[k].copy()
             mass[:6, :6] -= infinite_added_mass(oc4.model.hydro)
             # rounding of a sum of 1e10 kg m2
             np.testing.assert_allclose(mass, point.system.mass, rtol=0, atol=1e-4)
-            found = data.natural_frequency.isel(operating_point=k).sel(mode=list(point.modes.names))
-            np.testing.assert_array_equal(found.values, point.modes.frequency)
+            found = data.period.isel(operating_point=k).sel(mode=list(point.modes.names))
+            np.testing.assert_array_equal(found.values, 2 * np.pi / point.modes.frequency)
         np.testing.assert_array_equal(data.added_mass.values, oc4.model.hydro.added_mass)
         np.testing.assert_array_equal(
             complex_variable(data, "excitation").values, oc4.model.hydro.excitation
         )
 
     def test_spectrum_integrates_to_variance(self, data):
-        variance = [integration_weights(s.omega.values) @ s.values for s in data.spectrum]
+        variance = [integration_weights(s.frequency.values) @ s.values for s in data.psd]
         # The statistics integrate the incoherent spectra in single precision.
         np.testing.assert_allclose(
             variance, data["std"].values ** 2, rtol=np.finfo("f").eps * 4, atol=1e-20
         )
 
-    def test_frequency_in_both_units(self, data):
-        np.testing.assert_allclose(2 * np.pi * data.frequency.values, data.omega.values, rtol=1e-14)
+    def test_frequency_is_in_hertz(self, data, loads):
+        omega = [item.omega for item in loads]
+        np.testing.assert_allclose(2 * np.pi * data.frequency.values, omega, rtol=1e-14)
 
     def test_every_number_has_unit_and_name(self, data):
-        bare = {"omega", "frequency"}
+        bare = {"heading", "frequency"}
         for name, variable in data.variables.items():
             if variable.dtype.kind == "f":
                 assert "long_name" in variable.attrs, name
@@ -308,15 +318,14 @@ class TestNetcdf:
             ),
         ]
         found = solve_cases(oc4, states).loads
-        write_netcdf(tmp_path / "a.nc", variables(oc4, found), attributes(oc4, found))
+        write_netcdf(tmp_path / "a.nc", study_dataset(oc4, found, ()))
         data = xr.load_dataset(tmp_path / "a.nc")
         several = len(found[0].response.excitation.heading)
         assert several > 1
         assert data.sizes["heading"] == several
-        assert np.isfinite(data.wave_heading.sel(state="one").values).sum() == 1
+        assert np.isfinite(data.heading.sel(case="one").values).sum() == 1
         np.testing.assert_array_equal(
-            complex_variable(data, "dof_to_wave").sel(state="spread").values,
-            found[0].response.to_wave,
+            complex_variable(data, "rao").sel(case="spread").values, found[0].channels.to_wave
         )
 
 
@@ -328,11 +337,11 @@ class TestLabelled:
         for name, variable in memory.variables.items():
             assert file[name].attrs == variable.attrs, name
 
-    def test_statistics_by_state_and_channel(self, loads):
+    def test_statistics_by_channel(self, loads):
         table = loads[0].to_pandas()
         item = loads[0]
         k = item.channels.index("PtfmPitch")
-        row = table.loc[(item.case.name, "PtfmPitch")]
+        row = table.loc["PtfmPitch"]
         assert (row["unit"], row["std"]) == ("rad", item.statistics.std[k])
 
     def test_time_series_have_openfast_units(self, oc4_loads):
@@ -354,7 +363,7 @@ class TestLabelled:
             upper.lines[0].get_ydata(),
             np.degrees(np.abs(item.channels.to_wind[:, item.channels.index("PtfmPitch")])),
         )
-        (panel,) = item.plot.spectrum("PtfmSurge", over="rad/s").axes
+        (panel,) = item.plot.psd("PtfmSurge", over="rad/s").axes
         at, density = panel.lines[0].get_data()
         variance = integration_weights(at) @ np.nan_to_num(density)
         # the same trapezoids as the statistics
@@ -371,16 +380,16 @@ class TestWorkbook:
             "Mean offsets",
             "Statistics",
             "RAO operating",
-            "Spectra operating",
+            "PSD operating",
         }
-        wanted |= {"RAO storm", "Spectra storm", "Contributions", "Notes"}
+        wanted |= {"RAO storm", "PSD storm", "Contributions", "Notes"}
         assert wanted <= set(book.sheetnames)
 
     def test_transfer_functions_round_trip(self, book, loads):
         for item in loads:
             rows = list(book[f"RAO {item.case.name}"].values)
             headings, values = rows[0], np.array(rows[1:], dtype=float)
-            assert headings[0] == "Frequency [Hz]"
+            assert headings[0] == "frequency [Hz]"
             # workbooks hold 16 significant digits
             np.testing.assert_allclose(
                 values[:, 0], item.response.excitation.omega / (2 * np.pi), rtol=1e-15
@@ -403,10 +412,10 @@ class TestWorkbook:
 
     def test_spectra_per_hertz(self, book, loads):
         item = loads[0]
-        rows = list(book["Spectra operating"].values)
+        rows = list(book["PSD operating"].values)
         hertz, surge = (
             np.array([r[rows[0].index(n)] for r in rows[1:]])
-            for n in ("Frequency [Hz]", "PtfmSurge [m²/Hz]")
+            for n in ("frequency [Hz]", "PtfmSurge [m²/Hz]")
         )
         # the same weights in another unit of frequency: rounding
         assert integration_weights(hertz) @ surge == pytest.approx(
@@ -415,7 +424,7 @@ class TestWorkbook:
 
     def test_tables_round_trip(self, book, loads):
         rows = list(book["Statistics"].values)
-        column = rows[1].index("Std")
+        column = rows[1].index("std")
         found = {(r[0], r[1]): r[column] for r in rows[2:] if r[1]}
         for item in loads:
             k = item.channels.index("PtfmSurge")
@@ -426,7 +435,7 @@ class TestWorkbook:
     def test_headings_stay_in_view(self, book):
         assert book["RAO operating"].freeze_panes == "B2"
         assert book["Statistics"].freeze_panes == "B3"
-        assert book["Statistics"]["A2"].value == "Load case"
+        assert book["Statistics"]["A2"].value == "case"
         assert book["Statistics"]["E3"].number_format == "#,##0.000"
         assert book["RAO storm"]["B2"].number_format == "0.0000E+00"
 
@@ -439,7 +448,9 @@ class TestWorkbook:
             dataclasses.replace(i, case=dataclasses.replace(i.case, name=n))
             for i, n in zip(loads, names, strict=True)
         ]
-        write_workbook(tmp_path / "a.xlsx", workbook_sheets(oc4, renamed, spectra=True))
+        write_workbook(
+            tmp_path / "a.xlsx", workbook_sheets(StudyResults.of(oc4, renamed), spectra=True)
+        )
         book = openpyxl.load_workbook(tmp_path / "a.xlsx", read_only=True)
         found = [n for n in book.sheetnames if n.startswith("RAO")]
         assert len(set(found)) == 2
@@ -489,8 +500,7 @@ def _with_study(model, **changes):
 def _page(model, loads, folder, **more) -> str:
     """Return the report of a study without figures."""
     write_results(
-        model,
-        [dataclasses.replace(item, model=model) for item in loads],
+        results_of(model, [dataclasses.replace(item, model=model) for item in loads]),
         folder,
         figures=False,
         **more,
@@ -544,7 +554,7 @@ class TestReport:
         deck.write_text(free)
         model = assemble_study(fowtio.load(deck))
         written = write_results(
-            model.model, solve_cases(model).loads, tmp_path / "out", figures=False
+            StudyResults.of(model, solve_cases(model)), tmp_path / "out", figures=False
         )
         page = next(p for p in written if p.suffix == ".html").read_text(encoding="utf-8")
         assert "drifts freely" in page

@@ -11,12 +11,13 @@ import pytest
 from typer.testing import CliRunner
 
 import fowtio
-from fowtio import Coefficient
 from fowtio.cli.program import app
+from fowtio.errors import CaseError
+from fowtio.formats.series.channels import ChannelName
 from fowtio.study.building.coefficients import damping_fields
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.forms.writing import EditedFile
-from fowtio.study.parts import COEFFICIENTS
+from fowtio.study.parts import COEFFICIENTS, Coefficient
 from fowtio.study.references import DecayReference
 from fowtio.study.study_file import STUDY_FILE
 from fowtio.validation.decay import compare_decay
@@ -30,7 +31,7 @@ PtfmSurge "{0}/reference/decay_surge.outb"  ! a remark
 PtfmHeave "{0}/reference/decay_heave.outb"
 PtfmPitch "{0}/reference/decay_pitch.outb"
 """
-RY = (fowtio.ChannelName("PtfmPitch", "RY"),)
+RY = (ChannelName("PtfmPitch", "RY"),)
 
 
 @pytest.fixture
@@ -174,7 +175,7 @@ def test_the_drag_of_the_lines_damps_a_decay(oc4_folder):
 def test_a_poor_decay_neither_passes_nor_calibrates(oc4, study, tmp_path):
     decay = pitch_decay(tmp_path, disturbance=0.5)
     assert compare_decay(oc4, decay).verdict == "inconclusive"
-    with pytest.raises(fowtio.CaseError, match="of the variance"):
+    with pytest.raises(CaseError, match="of the variance"):
         fowtio.calibrate(replace(fowtio.load(study("")), decays=(decay,)))
 
 

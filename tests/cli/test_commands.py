@@ -88,6 +88,20 @@ def test_a_removed_command_prints_its_replacement(cli, command):
     assert f"\n  {command} " not in cli("--help").out
 
 
+@pytest.mark.parametrize(
+    ("words", "replacement"),
+    [
+        ("fmu a.fowt --state storm", "--case"),
+        ("compare a.fowt b.fowt --state=storm", "--case"),
+        ("contour sardinia --case a.fowt", "--study"),
+    ],
+)
+def test_a_renamed_option_prints_its_replacement(cli, words, replacement):
+    result = cli(*words.split())
+    assert result.code == 2
+    assert f"Use {replacement}." in result.err
+
+
 # --- init -----------------------------------------------------------------------------------------
 
 
@@ -217,7 +231,7 @@ def test_results_can_be_read_back(finished):
     with xarray.open_dataset(next(folder.rglob("*.nc")), engine="h5netcdf") as data:
         for state, item in found["states"].items():
             for channel, expected in item["statistics"].items():
-                value = float(data["std"].sel(state=state, channel=channel))
+                value = float(data["std"].sel(case=state, channel=channel))
                 assert value == pytest.approx(expected["std"], rel=1e-12), (state, channel)
 
 

@@ -126,7 +126,9 @@ def test_explore(command, study, expected, tmp_path, monkeypatch):
     page = Page(tmp_path / "run" / "explorer.html")
     for k, name in enumerate(CASES):
         assert_agree(f"explore, {name}", page.statistics(k), expected[name])
-    (calmer,) = fowtio.run_study(study, [replace(fowtio.load(study).cases[0], turbulence=0.06)])
+    (calmer,) = fowtio.analyse(
+        fowtio.build(study), [replace(fowtio.load(study).cases[0], turbulence=0.06)]
+    )
     assert_agree(
         "explore, 6 %", page.statistics(0, {"turbulence": 0.06}), by_channel(calmer.statistics)
     )

@@ -27,7 +27,7 @@ from fowtio.formats.mooring.map import map_mooring, read_map
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.formats.results import write_netcdf
 from fowtio.formats.series.read import read_timeseries
-from fowtio.results.dataset import attributes, variables
+from fowtio.results.dataset import study_dataset
 from fowtio.study.building.operating_points import assemble_study
 
 WATER = {"density": 1025.0, "gravity": 9.80665, "depth": 200.0}
@@ -224,13 +224,11 @@ def test_results_become_tables(converted, oc4, oc4_loads, tmp_path):
 
     loads = list(oc4_loads.values())
     path = tmp_path / "results.nc"
-    write_netcdf(path, variables(oc4, loads), attributes(oc4, loads))
+    write_netcdf(path, study_dataset(oc4, loads, ()))
     found = converted(path, tmp_path / "tables")
-    assert "channel_to_wave_real" in {Path(f).stem for f in found["files"]}
+    assert "rao_real" in {Path(f).stem for f in found["files"]}
     table = pd.read_csv(
-        tmp_path / "tables" / "std.csv",
-        index_col=["state", "channel"],
-        float_precision="round_trip",
+        tmp_path / "tables" / "std.csv", index_col=["case", "channel"], float_precision="round_trip"
     )["std"]
     for item in loads:
         for name, value in zip(item.channels.names, item.statistics.std, strict=True):

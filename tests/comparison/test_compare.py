@@ -12,7 +12,7 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.formats.raft import read_raft_spectra
 from fowtio.formats.results import write_netcdf
 from fowtio.formats.series.table import write_series_csv
-from fowtio.results.dataset import attributes, variables
+from fowtio.results.dataset import study_dataset
 from fowtio.validation.compare.report import case_table, period_table
 
 OMEGA = np.arange(0.3, 1.5, 0.01)
@@ -25,14 +25,10 @@ def folder(oc4, oc4_loads, tmp_path_factory):
     """
     path = tmp_path_factory.mktemp("compare")
     loads = [oc4_loads["white_noise"], oc4_loads["storm"]]
-    found = variables(oc4, loads)
-    write_netcdf(path / "old.nc", found, attributes(oc4, loads))
+    data = study_dataset(oc4, loads, ())
+    write_netcdf(path / "old.nc", data)
     (path / "new").mkdir()
-    changed = {
-        name: found[name]._replace(values=1.1 * np.array(found[name].values))
-        for name in ("std", "extreme")
-    }
-    write_netcdf(path / "new" / "results.nc", found | changed, attributes(oc4, loads))
+    write_netcdf(path / "new" / "results.nc", data.assign(1.1 * data[["std", "expected_maximum"]]))
     write_series_csv(oc4_loads["storm"].time_series(duration=3600.0, seed=3), path / "record.csv")
     rows = [f"{w:.5f}\t1.00000\t4.00000\t9.00000" for w in OMEGA]
     heading = (
@@ -113,7 +109,7 @@ def test_other_files_are_refused(cli, folder, oc4_folder):
 def test_the_report_has_the_alerts_of_a_model_and_the_options(folder, oc4, oc4_loads, cli):
     loads = [oc4_loads["storm"]]
     alert = Alert(severity=WARNING, code="not_modelled", message="Not modelled: TeetMod.")
-    write_netcdf(folder / "teeter.nc", variables(oc4, loads), attributes(oc4, loads, [alert]))
+    write_netcdf(folder / "teeter.nc", study_dataset(oc4, loads, [alert]))
     files = folder / "old.nc", folder / "teeter.nc"
     assert cli("compare", *files, "--case", "storm", "-o", folder / "out").code == 0
     page = (folder / "out" / "comparison.html").read_text(encoding="utf-8")

@@ -104,7 +104,7 @@ def _results(path: Path) -> Path:
     """Write what tells fowtio's results: states, channels, frequencies, and the program's name."""
     import xarray as xr
 
-    size = {"state": ["calm"], "channel": ["PtfmSurge", "PtfmPitch"], "frequency": [0.1, 0.2, 0.3]}
+    size = {"case": ["calm"], "channel": ["PtfmSurge", "PtfmPitch"], "frequency": [0.1, 0.2, 0.3]}
     data = {"channel_spectrum": (tuple(size), np.ones((1, 2, 3)))}
     xr.Dataset(data, coords=size, attrs={"source": "fowtio 0", "title": "trial"}).to_netcdf(
         path, engine="h5netcdf"

@@ -11,6 +11,7 @@ import pytest
 from floaters import STATISTICS, load_case
 
 import fowtio
+from fowtio.study.references import Reference
 
 pytestmark = pytest.mark.extended
 
@@ -120,9 +121,7 @@ def test_validation_at_model_scale(floater, oc4_folder):
         sea = fowtio.SeaState(kind="white_noise", significant_height=1.77 * scale, band=band)
         case = fowtio.LoadCase(name="sea", wind_speed=0.0, turbulence=None, sea=sea)
         files = (oc4_folder / "reference/wn7_s1.outb",)
-        reference = fowtio.Reference(
-            case="sea", files=files, discard=2000 * scale**0.5, scale=scale
-        )
+        reference = Reference(case="sea", files=files, discard=2000 * scale**0.5, scale=scale)
         found = fowtio.validate(fowtio.analyse(model, [case]), reference, quadratic_drag=False)
         assert not found.case.has_errors
         return np.array(

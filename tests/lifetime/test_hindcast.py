@@ -18,7 +18,9 @@ from fowtio.lifetime import handover
 from fowtio.lifetime.hindcast import results
 from fowtio.lifetime.hindcast.extremes import Tails, contour_cases
 from fowtio.lifetime.hindcast.record import Hindcast
+from fowtio.lifetime.hindcast.results import HindcastSettings
 from fowtio.results.checks import table_alerts
+from fowtio.study.load_case_table import Conditions, read_load_cases
 
 pytestmark = pytest.mark.extended
 
@@ -29,7 +31,7 @@ def record(rows):
     height = (0.5 + 0.01 * wind**2) * rng.lognormal(0, 0.3, rows)
     return Hindcast(
         path=Path("record.csv"),
-        conditions=fowtio.Conditions(),
+        conditions=Conditions(),
         time=np.datetime64("2020-01-01T00") + np.arange(rows),
         years=rows / 8766,
         hours=np.ones(rows),
@@ -152,9 +154,9 @@ def test_the_handed_over_study_gives_the_lifetime_dels_and_the_input_of_openfast
 
 def test_options_of_a_hindcast_need_one(oc4):
     with pytest.raises(fowtio.ModelError, match="only to a hindcast"):
-        fowtio.fatigue_study(oc4, hindcast=fowtio.HindcastSettings(heel_limit=0.1))
+        fowtio.fatigue_study(oc4, hindcast=HindcastSettings(heel_limit=0.1))
     with pytest.raises(fowtio.ModelError, match="above 0"):
-        replace(fowtio.HindcastSettings(), heel_limit=0.0)
+        replace(HindcastSettings(), heel_limit=0.0)
 
 
 def test_a_row_without_current_keeps_it_in_the_hand_over_and_in_openfast(oc4, tmp_path):
@@ -183,7 +185,7 @@ def test_a_row_without_current_keeps_it_in_the_hand_over_and_in_openfast(oc4, tm
 @pytest.mark.parametrize(("cell", "warned"), [("0", True), ("still", False)])
 def test_a_zero_among_currents_is_that_of_the_deck_with_a_warning(oc4, tmp_path, cell, warned):
     (tmp_path / "cases.csv").write_text(f"U,Hs,Tp,Current\n0,2,9,{cell}\n0,2,9,0.5\n")
-    cases = fowtio.read_load_cases(tmp_path / "cases.csv")
+    cases = read_load_cases(tmp_path / "cases.csv")
     model = replace(oc4.model, current=fowtio.Current(sub_surface=1.0))
     assert ("current" in [alert.code for alert in table_alerts(model, cases)]) == warned
     assert "current" not in [alert.code for alert in table_alerts(oc4.model, cases)]

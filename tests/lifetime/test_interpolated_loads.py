@@ -11,6 +11,7 @@ from fowtio.analysis.model import ModelOptions
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.fatigue.verdicts import LifeCheck
 from fowtio.lifetime.gains import EDGES, HEADINGS, Gains, gains
+from fowtio.lifetime.hindcast.results import HindcastSettings
 from fowtio.lifetime.interpolation import results, sampling
 from fowtio.lifetime.interpolation.population import table_population
 from fowtio.lifetime.interpolation.sampling import Measure, SolvedRows
@@ -181,7 +182,7 @@ def test_a_long_table_has_the_dels_and_the_extremes_of_all_its_rows(oc4, monkeyp
     cases.append(replace(base, name="storm", hours=5.0, safety=1.35, design_case="1.6"))
     quick = replace(oc4, settings=fowtio.Settings(del_method="dirlik", frequency_count=150))
     found, exact = (
-        fowtio.fatigue_study(quick, cases=cases, hindcast=fowtio.HindcastSettings(tolerance=x))
+        fowtio.fatigue_study(quick, cases=cases, hindcast=HindcastSettings(tolerance=x))
         for x in (0.03, 0.0)
     )
     assert exact.interpolation is None

@@ -9,11 +9,11 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio import FatigueSettings, LineSpecification, LoadCase, SeaState
+from fowtio import FatigueSettings, LoadCase, SeaState
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.moorings.broken import broken_lines
-from fowtio.lifetime.moorings.settings import read_line_strength
+from fowtio.lifetime.moorings.settings import LineSpecification, read_line_strength
 from fowtio.lifetime.moorings.strength import line_strengths
 from model.loads.fatigue import SECONDS_PER_YEAR
 from model.mooring.network import subsystem

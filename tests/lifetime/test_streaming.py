@@ -16,6 +16,7 @@ import fowtio
 from fowtio import cache
 from fowtio.cli import app
 from fowtio.errors import FormatError, ModelError
+from fowtio.forces import Force
 from fowtio.lifetime import streaming
 from fowtio.lifetime.load_table import load_table
 from fowtio.lifetime.streaming import Work, solve_rows
@@ -93,7 +94,7 @@ def test_other_input_does_not_reuse_a_piece(model, stored, monkeypatch):
     assert len(same & files(model, [*CASES[:2], waves("c", 3.1)], SETTINGS)) == 1
 
     @dataclass(frozen=True)
-    class Spring(fowtio.Force):  # a change of its code would not be seen
+    class Spring(Force):  # a change of its code would not be seen
         name: str = "spring"
         dofs: tuple = ("surge",)
 

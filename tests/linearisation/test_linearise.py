@@ -13,6 +13,7 @@ from fowtio.atomic import program_log
 from fowtio.formats.openfast.edit import map_rows, set_values
 from fowtio.formats.openfast.input import read_input
 from fowtio.resources import case_folder
+from fowtio.study.building.operating_points import assemble_study
 
 needs_openfast = pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is missing")
 
@@ -110,7 +111,9 @@ def test_study_of_the_files_equals_the_model_of_the_deck(deck, tmp_path, system)
     case = fowtio.LoadCase(
         name="a", wind_speed=18, turbulence=None, sea=fowtio.SeaState(kind="still")
     )
-    ours, theirs = (fowtio.build(path, cases=[case]).points[0] for path in (made.study, deck))
+    ours, theirs = (
+        assemble_study(fowtio.load(path), cases=[case]).points[0] for path in (made.study, deck)
+    )
     assert any("linearisation" in str(note) for note in ours.notes)
     # fowtio's blade-element model is within 1.3 % of OpenFAST.
     assert ours.mean.offset[[0, 4]] == pytest.approx(theirs.mean.offset[[0, 4]], rel=0.02)

@@ -12,6 +12,7 @@ from rotor_in_wind import simulate
 
 import fowtio
 from fowtio.export.state_space.alerts import check_alerts, stability_alerts
+from fowtio.forces import ConstantMatrices
 from fowtio.resources import case_folder
 from model.turbine.aero.dynamic_inflow import DynamicInflow
 from model.turbine.aero.performance import rotor_derivatives
@@ -243,7 +244,7 @@ def test_dynamic_mooring_lines(oc4_folder):
 def test_a_second_body_and_a_second_heading():
     spring = np.array([[1.0, -1.0], [-1.0, 1.0]])
     matrices = {"mass": np.diag([0, 5e5]), "damping": 1e5 * spring, "stiffness": 2e5 * spring}
-    absorber = fowtio.ConstantMatrices("absorber", ("heave", "absorber.heave"), **matrices)
+    absorber = ConstantMatrices("absorber", ("heave", "absorber.heave"), **matrices)
     model = replace(fowtio.build(SPAR), forces=(absorber,))
     found = fowtio.state_space(model, "storm", headings=[0.0, 0.5])
     assert found.inputs == ("wave", "wave_2")

@@ -13,7 +13,7 @@ import pytest
 import fowtio
 from fowtio.errors import FormatError, ModelError
 from fowtio.report.serialise import plain
-from fowtio.study.references import Tolerance
+from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.criteria import Check, negligible, small_difference
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.report import validation_document
@@ -41,7 +41,7 @@ T[#] Seil# - -
 END
 """
 ROW = 'sea test.csv 64 1.025 "100 2600" "0 90" -'
-SEA = fowtio.Reference(case="sea")
+SEA = Reference(case="sea")
 
 
 @pytest.fixture(scope="module")

@@ -19,6 +19,7 @@ import driver
 import numpy as np
 
 import fowtio
+from fowtio.forces import Force, LinearTerms
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.resources import case_folder
 
@@ -59,7 +60,7 @@ CASES = {
 }
 
 
-class PrescribedMotion(fowtio.Force):
+class PrescribedMotion(Force):
     """Springs that make the platform follow the motion of `driver`, whatever else acts on it."""
 
     name = "prescribed motion"
@@ -71,7 +72,7 @@ class PrescribedMotion(fowtio.Force):
 
     def linearise(self, position, excitation):
         along, omega = self.stiffness @ driver.ALONG, excitation.omega
-        return fowtio.LinearTerms(
+        return LinearTerms(
             excitation=(driver.wave_motion(omega) @ self.stiffness)[..., None],
             residual_psd=driver.drift_spectrum(omega)[:, None, None] * np.outer(along, along),
         )

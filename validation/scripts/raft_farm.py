@@ -17,6 +17,7 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
+from fowtio.forces import ConstantMatrices
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
@@ -44,7 +45,7 @@ def comparison(folder: Path) -> dict[str, np.ndarray]:
         assemble(
             PLATFORM_DOFS,
             any_system.turbine,
-            [fowtio.ConstantMatrices("hull", PLATFORM_DOFS, **hull)],
+            [ConstantMatrices("hull", PLATFORM_DOFS, **hull)],
             water,
             any_system.drag,
             None,

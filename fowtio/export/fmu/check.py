@@ -113,7 +113,8 @@ def check_fmu(exported: Exported) -> list[Finding]:
     Examples
     --------
     >>> model = fowtio.build("my_study/input/oc4.fst")
-    >>> findings = fowtio.check_fmu(fowtio.export_fmu(model, "oc4.fmu"))
+    >>> from fowtio.export.fmu.check import check_fmu
+    >>> findings = check_fmu(fowtio.export_fmu(model, "oc4.fmu"))
     """
     out = []
     for version, path in exported.files.items():

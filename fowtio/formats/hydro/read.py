@@ -69,7 +69,8 @@ def read_hydro(path: str | Path, **options) -> HydroCoefficients:
 
     Examples
     --------
-    >>> fowtio.read_hydro("my_study/input/hydro/oc4").added_mass_infinite[0, 0]  # kg
+    >>> from fowtio.formats.hydro.read import read_hydro
+    >>> read_hydro("my_study/input/hydro/oc4").added_mass_infinite[0, 0]  # kg
     """
     path = Path(path)
     read, name = _reader(path)

@@ -96,7 +96,8 @@ def read_linearisation(path: str | Path) -> Linearisation:
 
     Examples
     --------
-    >>> record = fowtio.read_linearisation("my_study/linearisation/turbine/U08/m.1.lin")
+    >>> from fowtio.formats.openfast.linearisation import read_linearisation
+    >>> record = read_linearisation("my_study/linearisation/turbine/U08/m.1.lin")
     """
     path = Path(path)
     lines = read_lines(path)

@@ -151,7 +151,8 @@ def read_hindcast(
 
     Examples
     --------
-    >>> record = fowtio.read_hindcast("hindcast.csv", hub_height=90.0)  # doctest: +SKIP
+    >>> from fowtio.lifetime.hindcast.record import read_hindcast
+    >>> record = read_hindcast("hindcast.csv", hub_height=90.0)  # doctest: +SKIP
     """
     conditions = conditions or Conditions()
     wind_height = conditions.wind_height or hub_height

@@ -139,13 +139,7 @@ def assembly_alerts(assembly: OperatingPoints) -> tuple[Alert, ...]:
 
 
 def all_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:
-    """Return the alerts of a model and of the results of its load cases, errors first.
-
-    Examples
-    --------
-    >>> model = fowtio.build("my_study/oc4.fowt")
-    >>> [alert.code for alert in fowtio.all_alerts(model, fowtio.solve(model))]
-    """
+    """Return the alerts of a model and of the results of its load cases, errors first."""
     items = list(loads)
     cases, points = [item.case for item in items], [item.point for item in items]
     before = model_alerts(model, cases, points, items[0].settings if items else Settings())

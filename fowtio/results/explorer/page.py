@@ -57,7 +57,8 @@ def write_explorer(
 
     Examples
     --------
-    >>> page = fowtio.write_explorer(fowtio.build("my_study/input/oc4.fst"), "explorer.html")
+    >>> from fowtio.results.explorer.page import write_explorer
+    >>> page = write_explorer(fowtio.build("my_study/input/oc4.fst"), "explorer.html")
     """
     models = [models] if isinstance(models, Model | OperatingPoints) else models
     if not 1 <= len(models) <= 2:

@@ -32,6 +32,8 @@ from model.turbine.linearisation.modes import STANDSTILL, NamedModes, named_mode
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
+    from fowtio.report.plot import GivenAxes
+
 MAX_FREQUENCY = 3.0  # Hz; includes the second blade and tower modes of most turbines
 _PLATFORM_BAND = 0.15  # Hz; slower modes get their own panel
 _MIN_DAMPING = 0.01  # per cent, the lower end of the logarithmic axis
@@ -68,16 +70,21 @@ class Campbell:
     __repr__ = brief_repr
 
     def plot(
-        self, *others: Campbell, axis: str | None = None, max_frequency: float = MAX_FREQUENCY
+        self,
+        *others: Campbell,
+        axis: str | None = None,
+        max_frequency: float = MAX_FREQUENCY,
+        ax: GivenAxes = None,
     ) -> Figure:
         """Draw the modes below `max_frequency` [Hz]; those of other diagrams become open markers.
 
         `axis` is "wind" or "rotor". The default is the wind speed, unless only the rotor speed
-        varies.
+        varies. `ax` takes matplotlib axes: one for the frequencies of each panel, or two for its
+        frequencies and damping.
         """
         from fowtio.report.plot import chart_figure  # loads matplotlib
 
-        return chart_figure(campbell_chart([self, *others], axis, max_frequency))
+        return chart_figure(campbell_chart([self, *others], axis, max_frequency), ax)
 
     def tables(self, max_frequency: float = np.inf) -> list[Table]:
         """Return tables of frequency, damping and MAC, with one column per operating point."""

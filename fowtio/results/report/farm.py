@@ -22,6 +22,7 @@ from fowtio.results.labelled import channel_statistics
 from fowtio.results.report.check_and_modes import mode_data
 from fowtio.results.report.farm_figures import farm_drawings
 from fowtio.results.report.run import load_case_data
+from fowtio.results.report.workbook import statistics_sheet
 from fowtio.study.building.farm import build_farm
 from fowtio.study.study_file import Study
 from model.conventions import PLATFORM_DOFS, dof_unit
@@ -77,7 +78,7 @@ def farm_document(results: FarmResults, name: str) -> Document:
             ("Layout", [layout, offsets, anchors]),
             ("Natural periods", [periods]),
             ("Tensions", summary[1:]),
-            ("Statistics", [table for item in loads for table in _statistics(item)]),
+            ("Statistics", [statistics_sheet(results.to_pandas(), results.settings)]),
         ],
         drawings=lambda: farm_drawings(results),
     )

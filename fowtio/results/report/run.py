@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -12,8 +12,8 @@ import numpy as np
 
 from fowtio.alerts import counted, has_errors, notes_of, plausibility
 from fowtio.analysis.load_case_points import OperatingPoints
-from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.errors import require_type
 from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
 from fowtio.formats.results import write_netcdf
 from fowtio.progress import entry_point
@@ -23,12 +23,11 @@ from fowtio.report.folder import write_document
 from fowtio.report.quantities import display_unit, dof_label, dof_list, tension_channels
 from fowtio.report.table import number
 from fowtio.results import tables
-from fowtio.results.dataset import attributes, variables
 from fowtio.results.inputs import input_files, origin, repeat_command
 from fowtio.results.labelled import channel_statistics
 from fowtio.results.report.check_and_modes import mode_data, study_path
 from fowtio.results.report.workbook import workbook_sheets
-from fowtio.results.study_results import StudyResults, collect_results
+from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import cable_data, cable_table
 from model.conventions import dof_unit
 from model.hydro.coefficients import HydroCoefficients
@@ -55,8 +54,7 @@ _CONVENTIONS = (
 
 @entry_point
 def write_results(
-    model: Model,
-    loads: Iterable[LoadCaseResult],
+    results: StudyResults,
     folder: str | Path,
     *,
     figures: bool = True,
@@ -68,8 +66,8 @@ def write_results(
 
     Parameters
     ----------
-    loads : StudyResults, or results of single load cases
-        They must come from `model` and have the same settings.
+    results : StudyResults
+        Of `analyse` or `run_study`.
     folder : str or Path
         Folder for `results.nc`, `results.xlsx` and `report.html`.
     figures, report : bool
@@ -92,9 +90,12 @@ def write_results(
     Examples
     --------
     >>> model = fowtio.build("my_study/input/oc4.fst")
-    >>> files = fowtio.write_results(model, fowtio.analyse(model), "results/oc4", figures=False)
+    >>> files = fowtio.write_results(fowtio.analyse(model), "results/oc4", figures=False)
     """
-    document = run_document(collect_results(model, loads), sheets=sheets)
+    require_type("results", results, StudyResults, "what fowtio.analyse returns")
+    if not results.loads:
+        raise ValueError("there are no results to write: no load cases were solved")
+    document = run_document(results, sheets=sheets)
     if not report:
         document = replace(document, cover=None)
     return list(write_document(document, folder, figures=figures, images=images).files)
@@ -135,12 +136,10 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
         ),
         sections=_sections(results),
         drawings=lambda: _drawings(results),
-        sheets=workbook_sheets(results, loads, results.alerts, spectra=sheets),
+        sheets=workbook_sheets(results, spectra=sheets),
         workbook="results",
         attachments={
-            "results.nc": lambda path: write_netcdf(
-                path, variables(results, loads), attributes(results, loads, results.alerts)
-            ),
+            "results.nc": lambda path: write_netcdf(path, results.to_xarray()),
             **_second_order_file(results),
         },
     )

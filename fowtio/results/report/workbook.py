@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import numpy as np
+import pandas as pd
 
 from fowtio import __version__
-from fowtio.alerts import Alert
-from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import display_unit, squared
-from fowtio.report.table import Table, columns, joined
+from fowtio.report.table import ROW, Table, columns, joined
 from fowtio.report.workbook import Numbers
 from fowtio.results import tables
 from fowtio.results.dataset import CONVENTIONS
 from fowtio.results.inputs import origin, repeat_command
+from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import (
     cable_table,
     conditions_label,
@@ -23,120 +23,128 @@ from fowtio.results.tables import (
     has_wind,
     main_headings,
 )
+from model.dynamics.settings import Settings
+
+# The headings of the statistics that do not have the unit of their channel
+_OWN_UNITS = {
+    "skewness": "skewness",
+    "kurtosis": "kurtosis",
+    "zero_crossing_period": "zero_crossing_period [s]",
+    "wohler_exponent": "wohler_exponent",
+}
 
 
 def workbook_sheets(
-    assembly: OperatingPoints,
-    loads: Sequence[LoadCaseResult],
-    alerts: Sequence[Alert] = (),
-    *,
-    spectra: bool = False,
+    results: StudyResults, *, spectra: bool = False
 ) -> list[tuple[str, Sequence[Table] | Numbers]]:
-    """Return the sheets of the workbook of a study, with `spectra` also those of RAOs and spectra.
-
-    Returns
-    -------
-    list of (str, tables or Numbers)
-        Name and content of every sheet.
-    """
-    numbers = [
-        (f"{kind} {item.case.name}", content(item))
-        for item in (loads if spectra else ())
-        for kind, content in (("RAO", _rao), ("Spectra", _spectra))
-    ]
-    return [*_first_sheets(assembly, loads), *numbers, *_last_sheets(assembly, loads, alerts)]
-
-
-def _first_sheets(
-    assembly: OperatingPoints, loads: Sequence[LoadCaseResult]
-) -> list[tuple[str, list[Table]]]:
-    """Return the sheets before the plain numbers."""
-    by_case = [(item.case.name, tables.statistics_table(item)) for item in loads]
-    sheets = {
+    """Return name and content of every sheet, with `spectra` also of those of RAOs and PSDs."""
+    loads = results.loads
+    contents: dict[str, Table | Numbers | None] = {
         "Summary": tables.summary(loads),
-        "Load cases": tables.conditions(assembly),
-        "Natural periods": tables.natural_periods(assembly),
+        "Load cases": tables.conditions(results),
+        "Natural periods": tables.natural_periods(results),
         "Damping with drag": tables.damping_with_drag(loads),
-        "Mean offsets": tables.mean_offsets(assembly, rotor=True),
+        "Mean offsets": tables.mean_offsets(results, rotor=True),
         "Rotor": tables.rotor_operation(loads),
-        "Mooring tensions": tables.mooring_tensions(assembly, loads),
+        "Mooring tensions": tables.mooring_tensions(results, loads),
         "Power cables": cable_table(loads),
-        "Statistics": joined("statistics", "Statistics", "Load case", by_case),
-        "Standard errors": tables.standard_errors(loads),
+        "Statistics": statistics_sheet(results.to_pandas(resultants=True), results.settings),
     }
-    return [(name, [table]) for name, table in sheets.items() if table is not None]
-
-
-def _last_sheets(
-    assembly: OperatingPoints, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
-) -> list[tuple[str, list[Table]]]:
-    """Return the sheets after the plain numbers."""
-    sheets = []
+    for item in loads if spectra else ():
+        contents[f"RAO {item.case.name}"] = _rao(item)
+        contents[f"PSD {item.case.name}"] = _psd(item)
     for name, title, table_of in (
         ("Contributions", "Contributions to the equation of motion", tables.contributions),
         ("Subtracted", "Subtracted from the linearisations", tables.subtracted_parts),
     ):
         by_point = [
-            (assembly.label(p), table) for p in assembly.points if (table := table_of(assembly, p))
+            (results.label(p), table) for p in results.points if (table := table_of(results, p))
         ]
         if by_point:
-            sheets.append((name, [joined(name.lower(), title, "Operating point", by_point)]))
-    sheets.append(("Settings", [tables.settings_table(assembly.settings)]))
-    return [*sheets, ("Notes", [_notes(assembly, loads, alerts)])]
+            contents[name] = joined(name.lower(), title, "Operating point", by_point)
+    contents["Settings"] = tables.settings_table(results.settings)
+    contents["Notes"] = _notes(results)
+    return [
+        (name, [content] if isinstance(content, Table) else content)
+        for name, content in contents.items()
+        if content is not None
+    ]
+
+
+def statistics_sheet(statistics: pd.DataFrame, settings: Settings) -> Table:
+    """Return a table of `to_pandas` with the same names, but in engineering units."""
+    keys = statistics.columns.drop("unit")
+    rows = []
+    for labels, values in zip(statistics.index, statistics.to_dict("records"), strict=True):
+        unit, factor = display_unit(values["unit"])
+        scaled = (values[key] if key in _OWN_UNITS else values[key] * factor for key in keys)
+        rows.append((*labels, unit, *scaled))
+    headings = (_OWN_UNITS.get(key, f"{key} [{ROW}]") for key in keys)
+    return Table(
+        name="statistics",
+        title="Statistics",
+        columns=columns("case | channel | unit", *headings),
+        rows=tuple(rows),
+        note=f"Extremes in {settings.duration:g} s. equivalent_range is the DEL at 1 Hz."
+        " Standard errors are those of the closed-loop simulation, and need StandardErrors.",
+    )
 
 
 def _rao(item: LoadCaseResult) -> Numbers:
     """Return magnitudes and phases of all channels per wave amplitude and per wind speed."""
-    channels, drive = item.channels, item.response.excitation
+    channels = item.channels
     main = main_headings(item)
-    degrees = np.degrees(drive.heading)
-    blocks = [(f"{degrees[k]:g}°" if len(main) > 1 else "", "m", channels.to_wave[k]) for k in main]
-    blocks += [("wind", "(m/s)", channels.to_wind)] if has_wind(item) else []
-    headings, values = ["Frequency [Hz]"], [drive.omega / (2 * np.pi)]
-    for label, per, transfer in blocks:
-        phases = np.degrees(np.angle(transfer))
-        for k, name in enumerate(channels.names):
-            unit, factor = display_unit(channels.units[k])
-            suffix = f" {label}" if label else ""
-            headings += [f"{name}{suffix} [{unit}/{per}]", f"{name}{suffix} phase [deg]"]
-            values += [np.abs(transfer[:, k]) * factor, phases[:, k]]
-    formats = ["0.00000", *(["0.0000E+00", "0.0"] * ((len(headings) - 1) // 2))]
-    return Numbers(headings=headings, values=np.stack(values, axis=1), formats=formats)
+    degrees = np.degrees(item.response.excitation.heading)
+    blocks = [
+        (f" {degrees[k]:g}°" if len(main) > 1 else "", "m", channels.to_wave[k]) for k in main
+    ]
+    if has_wind(item):
+        blocks.append((" wind", "(m/s)", channels.to_wind))
+    values = {}
+    for suffix, per, transfer in blocks:
+        for name, si, rao in zip(channels.names, channels.units, transfer.T, strict=True):
+            unit, factor = display_unit(si)
+            values[f"{name}{suffix} [{unit}/{per}]"] = np.abs(rao) * factor
+            values[f"{name}{suffix} phase [deg]"] = np.angle(rao, deg=True)
+    return _over_frequency(item, values)
 
 
-def _spectra(item: LoadCaseResult) -> Numbers:
-    """Return the spectra of waves, wind and all channels, and the part of each that wind causes."""
-    drive, channels = item.response.excitation, item.channels
-    per_hertz = 2 * np.pi
-    headings = ["Frequency [Hz]", "Waves [m²/Hz]"]
-    values = [drive.omega / per_hertz, drive.wave_spectrum.sum(axis=0) * per_hertz]
-    wind = item.spectra_by_cause[1] if has_wind(item) or has_rotation(item) else None
-    if wind is not None:
-        headings.append("Wind [(m/s)²/Hz]")
-        values.append(drive.wind_spectrum * per_hertz)
+def _psd(item: LoadCaseResult) -> Numbers:
+    """Return the PSDs of waves, wind and all channels, and the part of each that wind causes."""
+    excitation, channels = item.response.excitation, item.channels
+    values = {"Waves [m²/Hz]": excitation.wave_spectrum.sum(axis=0)}
+    parts = {"": item.spectra}
+    if has_wind(item) or has_rotation(item):
+        values["Wind [(m/s)²/Hz]"] = excitation.wind_spectrum
+        parts[" of wind"] = item.spectra_by_cause[1]
     for k, name in enumerate(channels.names):
         unit, factor = display_unit(channels.units[k])
-        for label, spectra in ((name, item.spectra), (f"{name} of wind", wind)):
-            if spectra is not None:
-                headings.append(f"{label} [{squared(unit)}/Hz]")
-                values.append(spectra[:, k] * factor**2 * per_hertz)
-    formats = ["0.00000", *(["0.0000E+00"] * (len(headings) - 1))]
-    return Numbers(headings=headings, values=np.stack(values, axis=1), formats=formats)
+        for suffix, spectra in parts.items():
+            values[f"{name}{suffix} [{squared(unit)}/Hz]"] = spectra[:, k] * factor**2
+    per_hertz = {heading: 2 * np.pi * spectrum for heading, spectrum in values.items()}
+    return _over_frequency(item, per_hertz)
 
 
-def _notes(
-    assembly: OperatingPoints, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
-) -> Table:
+def _over_frequency(item: LoadCaseResult, values: dict[str, np.ndarray]) -> Numbers:
+    """Return columns, given by their headings, beside the frequencies of a load case."""
+    return Numbers(
+        headings=["frequency [Hz]", *values],
+        values=np.column_stack([item.omega / (2 * np.pi), *values.values()]),
+        formats=["0.00000", *("0.0" if "phase" in name else "0.0000E+00" for name in values)],
+    )
+
+
+def _notes(results: StudyResults) -> Table:
     """Return origin, load cases, assumptions and conventions."""
-    names = origin(assembly.model)
+    names = origin(results.model)
     rows = [
         ("Study", f"{names['study']}: {names['title']}"),
         ("Deck", f"{names['deck']}: {names['deck_title']}".removesuffix(": ")),
         ("Software", f"fowtio {__version__}"),
-        ("Command", repeat_command(assembly)),
-        *((f"Load case {item.case.name}", conditions_label(item.case)) for item in loads),
-        *((alert.severity.capitalize(), str(alert)) for alert in alerts),
-        *(("Assumption", text) for text in tables.assumptions(assembly)),
+        ("Command", repeat_command(results)),
+        *((f"Load case {item.case.name}", conditions_label(item.case)) for item in results),
+        *((alert.severity.capitalize(), str(alert)) for alert in results.alerts),
+        *(("Assumption", text) for text in tables.assumptions(results)),
         *(("Convention", f"{text.rstrip('.')}.") for text in CONVENTIONS.split(". ")),
         ("Units", "Rotations in deg, forces in kN, moments in MN m."),
         ("Phases", "In deg; positive phases lead the wave crest."),

@@ -385,7 +385,7 @@ def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tupl
 
 
 def _headed_table(form: Form, cells: Sequence[str]) -> FormTable | None:
-    """The table whose column names a line holds, if any; some of them may be misspelt."""
+    """The table of which most words of a line are column names; the others may be misspelt."""
     names = {_column_name(cell) for cell in cells}
 
     def matches(table: FormTable) -> int:
@@ -393,11 +393,7 @@ def _headed_table(form: Form, cells: Sequence[str]) -> FormTable | None:
 
     tables = [item for item in form.items().values() if isinstance(item, FormTable)]
     table = max(tables, key=matches, default=None)
-    if table is None:
-        return None
-    # Where users name further columns, those may outnumber the known ones.
-    needed = len(table.columns) if table.further and len(names) > len(table.columns) else len(names)
-    return table if 2 * matches(table) > needed else None
+    return table if table and 2 * matches(table) > len(names) else None
 
 
 def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_Line]:

@@ -28,7 +28,7 @@ class CaseComparison:
 
     @property
     def plot(self) -> Plots:
-        """Figures with a line for each source: `plot.rao()` and `plot.spectrum()`."""
+        """Figures with a line for each source: `plot.rao()` and `plot.psd()`."""
         return Plots(
             waves=lambda: [side.transfer for side in self.sides if side.transfer is not None],
             wind=lambda: [side.wind_transfer for side in self.sides if side.wind_transfer],

@@ -26,12 +26,13 @@ from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.environment.sea import moments
 from model.loads.fatigue import stress_moments, wohler_exponents
-from model.loads.statistics import moment_statistics
+from model.loads.statistics import STATISTIC_KEYS, moment_statistics
 from model.timeseries.estimation import choose_segment, estimate
 
 if TYPE_CHECKING:
     import xarray as xr
 
+_FREE_PERIOD = 2e6 * np.pi  # s; a longer natural period belongs to a motion without stiffness
 FIGURES = ("mean", "std", "maximum", "minimum", "equivalent")
 DISCARD = 600.0  # s, the initial transient of a simulation from rest
 _COHERENT = 0.5  # squared coherence below which an estimated transfer function is noise
@@ -178,13 +179,8 @@ def read_source(
 
 def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> ComparedSource:
     """Return the load cases of a dataset of fowtio."""
-    shown = data.isel(operating_point=0).natural_frequency
-    periods = {
-        str(mode): 2 * np.pi / float(omega)
-        for mode, omega in zip(data.mode.values, shown.values, strict=True)
-        if omega > 1e-6
-    }
-    sides = tuple(_of_case(data.sel(state=name), label) for name in data.state.values)
+    periods = _periods(data, 0)
+    sides = tuple(_of_case(data.sel(case=name), label) for name in data.case.values)
     return ComparedSource(
         label=label,
         path=path,
@@ -196,45 +192,41 @@ def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> Compared
     )
 
 
+def _periods(data: xr.Dataset, point: int) -> dict[str, float]:
+    """Return the natural periods [s] of an operating point by mode, without free motions."""
+    periods = data.period.isel(operating_point=point).to_series()
+    return periods[periods < _FREE_PERIOD].to_dict()
+
+
 def _of_case(data: xr.Dataset, label: str) -> Side:
     data = data.isel(
-        frequency=np.isfinite(data.omega.values), channel=np.isfinite(data["mean"].values)
+        frequency=np.isfinite(data.frequency.values), channel=np.isfinite(data["mean"].values)
     )
-    names, units = (tuple(map(str, data[k].values)) for k in ("channel", "channel_unit"))
-    omega, waves = data.omega.values, np.nan_to_num(data.wave_spectrum.values)
-    mean = data["mean"].values
-    # Files of version 0.3 do not name the operating point of a load case
-    near = int(np.argmin(np.abs(data.operating_point.values - float(data.state_wind_speed))))
-    natural = data.natural_frequency.values[int(data.get("state_operating_point", near))]
+    names, units = (tuple(map(str, data[k].values)) for k in ("channel", "unit"))
+    omega = 2 * np.pi * data.frequency.values
+    waves = np.nan_to_num(data.wave_psd.values) / (2 * np.pi)
+    periods = _periods(data, int(data.case_operating_point))
     of_case = {
         "label": label,
         "omega": omega,
         "names": names,
         "units": units,
-        "natural": {
-            str(m): float(w) for m, w in zip(data.mode.values, natural, strict=True) if w > 1e-6
-        },
+        "natural": {mode: 2 * np.pi / period for mode, period in periods.items()},
     }
     heading = int(np.argmax(waves.max(axis=1)))
-    to_wave = data.channel_to_wave.values[heading]
+    to_wave = data.rao.values[heading]
     return Side(
-        case=str(data.state.values),
+        case=str(data.case.values),
         **_sea(omega, waves.sum(axis=0)),
-        wind_speed=float(data.state_wind_speed),
+        wind_speed=float(data.case_wind_speed),
         names=names,
         units=units,
-        figures={
-            "mean": mean,
-            "std": data["std"].values,
-            "maximum": mean + data.extreme.values,
-            "minimum": mean - data.extreme_below.values,
-            "equivalent": data.equivalent.values,
-        },
+        figures={name: data[STATISTIC_KEYS[name]].values for name in FIGURES},
         duration=float(data.attrs["statistics_duration"]),
-        spectra=Curves(values=data.spectrum.values, **of_case),
+        spectra=Curves(values=data.psd.values / (2 * np.pi), **of_case),
         transfer=Curves(values=to_wave, **of_case),
-        wind_transfer=Curves(values=data.channel_to_wind.values, **of_case)
-        if np.any(data.wind_spectrum.values)
+        wind_transfer=Curves(values=data.rao_wind.values, **of_case)
+        if np.any(data.wind_psd.values)
         else None,
     )
 

@@ -19,7 +19,6 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.interpolate import RegularGridInterpolator
 
-from model.conventions import freeze
 from model.turbine.aero.dynamic_inflow import DynamicInflow
 from model.turbine.aero.performance import RotorPerformance, performance_in_turbulence
 from model.turbine.control import time_step
@@ -150,30 +149,6 @@ class ControlledRotor:
     def approximate_state(self, wind: NDArray) -> list[NDArray]:
         """Return rotor speed, blade pitch and torque (c) near the steady state in winds (c)."""
         return [np.interp(wind, self.start_winds, curve) for curve in self._operating_curves]
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class RotorHistory:
-    """Time series of a rotor.
-
-    Attributes
-    ----------
-    step : float
-        [s]
-    values : (o, t, c) array
-        Of `OUTPUTS` over time for each case: rotor speed [rad/s], blade pitch [rad], generator
-        torque on the low-speed shaft [N m], electrical power [W], thrust [N], estimated wind [m/s].
-    """
-
-    step: float
-    values: NDArray
-
-    def __post_init__(self) -> None:
-        freeze(self, values=(len(OUTPUTS), "t", "c"))
-
-    def __getitem__(self, name: str) -> NDArray:
-        """Return the time series (t, c) of an output."""
-        return self.values[OUTPUTS.index(name)]
 
 
 def _uniform_grid(performance: RotorPerformance, cells: tuple[int, ...]) -> list[NDArray]:
