@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from pathlib import Path
-from typing import Any, NamedTuple
 
 import h5py
 import numpy as np
 import xarray as xr
+from numpy.typing import ArrayLike
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
@@ -17,41 +16,17 @@ from fowtio.formats.netcdf import write_dataset
 COMPLEX = "Re{X e^(+i omega t)}"
 
 
-class StoredVariable(NamedTuple):
-    """A variable of a netCDF file.
-
-    Attributes
-    ----------
-    dims : str
-        Names of the dimensions, separated by blanks.
-    values : array
-        Numbers or texts. A complex variable is written as `<name>_real` and `<name>_imag`.
-    """
-
-    dims: str
-    values: Any
-    long_name: str = ""
-    units: str = ""
+def variable(dims: str, values: ArrayLike, long_name: str = "", units: str = "") -> xr.Variable:
+    """Return numbers or texts with their description; blanks separate the names of dimensions."""
+    convention = COMPLEX if np.iscomplexobj(values) else ""
+    texts = {"long_name": long_name, "units": units, "convention": convention}
+    attributes = {key: text for key, text in texts.items() if text}
+    return xr.Variable(dims.split(), np.asarray(values), attributes)
 
 
 def write_netcdf(path: str | Path, data: xr.Dataset) -> None:
     """Write results as a netCDF-4 file."""
     write_dataset(path, without_complex(data))
-
-
-def to_variables(variables: Mapping[str, StoredVariable]) -> dict[str, xr.Variable]:
-    """Return arrays with their dimensions and descriptions, to make a dataset of them."""
-    return {
-        name: xr.Variable(item.dims.split(), np.asarray(item.values), _texts(item))
-        for name, item in variables.items()
-    }
-
-
-def _texts(item: StoredVariable) -> dict[str, str]:
-    """Return the attributes of a variable."""
-    convention = COMPLEX if np.iscomplexobj(item.values) else ""
-    texts = {"long_name": item.long_name, "units": item.units, "convention": convention}
-    return {key: text for key, text in texts.items() if text}
 
 
 def read_results(path: str | Path) -> xr.Dataset:

@@ -13,7 +13,7 @@ from fowtio import __version__
 from fowtio.alerts import Alert
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.formats.results import StoredVariable, to_variables
+from fowtio.formats.results import variable
 from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain
 from fowtio.results.inputs import origin, repeat_command
@@ -64,7 +64,7 @@ def study_dataset(
     operations = [point.operation for point in assembly.points]
     indices = [operations.index(item.point.operation) for item in loads]
     variables = {
-        "case_operating_point": StoredVariable("case", indices, "index along operating_point"),
+        "case_operating_point": variable("case", indices, "index along operating_point"),
         **_points(assembly),
         **_hydro(assembly),
         **_moorings(assembly),
@@ -73,7 +73,7 @@ def study_dataset(
     now = datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
     return (
         case_dataset(loads)
-        .assign(to_variables(variables))
+        .assign(variables)
         .set_coords("dof_unit")
         .assign_attrs(
             origin(assembly.model),
@@ -108,25 +108,23 @@ def case_dataset(loads: Sequence[LoadCaseResult]) -> xr.Dataset:
         "statistics_duration": float(statistics.duration),
     }
     coordinates = _coordinates(loads, statistics)
-    return xr.Dataset(to_variables(variables), to_variables(coordinates), attributes)
+    return xr.Dataset(variables, coordinates, attributes)
 
 
-def _coordinates(
-    loads: Sequence[LoadCaseResult], channels: Statistics
-) -> dict[str, StoredVariable]:
+def _coordinates(loads: Sequence[LoadCaseResult], channels: Statistics) -> dict[str, xr.Variable]:
     dims, omega = _axis("frequency", [item.omega for item in loads])
     # Rounding lets a user select 30°, which does not survive the conversion to radians and back.
     headings = [np.degrees(item.response.excitation.heading).round(9) for item in loads]
     return {
-        "case": StoredVariable("case", [item.case.name for item in loads]),
-        "frequency": StoredVariable(dims, omega / (2 * np.pi), "frequency", "Hz"),
-        "heading": StoredVariable(*_axis("heading", headings), "direction of propagation", "deg"),
-        "gradient": StoredVariable("gradient", ["vertical", "lateral"]),
-        "motion": StoredVariable("motion", PLATFORM_DOFS),
-        "motion_column": StoredVariable("motion_column", PLATFORM_DOFS),
-        "channel": StoredVariable("channel", channels.names),
-        "unit": StoredVariable("channel", channels.units),
-        "channel_label": StoredVariable("channel", [channel_label(n) for n in channels.names]),
+        "case": variable("case", [item.case.name for item in loads]),
+        "frequency": variable(dims, omega / (2 * np.pi), "frequency", "Hz"),
+        "heading": variable(*_axis("heading", headings), "direction of propagation", "deg"),
+        "gradient": variable("gradient", ["vertical", "lateral"]),
+        "motion": variable("motion", PLATFORM_DOFS),
+        "motion_column": variable("motion_column", PLATFORM_DOFS),
+        "channel": variable("channel", channels.names),
+        "unit": variable("channel", channels.units),
+        "channel_label": variable("channel", [channel_label(n) for n in channels.names]),
     }
 
 
@@ -136,13 +134,13 @@ def _axis(name: str, by_case: Sequence[np.ndarray]) -> tuple[str, np.ndarray]:
     return (name, rows[0]) if np.all(rows == rows[0]) else (f"case {name}", rows)
 
 
-def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, StoredVariable]:
+def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
     cases, responses = [item.case for item in loads], [item.response for item in loads]
     drives = [r.excitation for r in responses]
 
-    def sea(name: str, text: str, unit: str = "") -> StoredVariable:
+    def sea(name: str, text: str, unit: str = "") -> xr.Variable:
         values = [getattr(s.sea, name) for s in cases]
-        return StoredVariable("case", [np.nan if v is None else v for v in values], text, unit)
+        return variable("case", [np.nan if v is None else v for v in values], text, unit)
 
     turbulence = [str(s.turbulence or "none") for s in cases]
     waves = _PER_HERTZ * _padded([d.wave_spectrum for d in drives])
@@ -151,45 +149,39 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, StoredVariable]:
     gradients = _PER_HERTZ * _padded([d.turbulence_spectra[1 : WIND_INPUTS - 1] for d in drives])
     drag = [r.drag_damping for r in responses]
     return {
-        "case_wind_speed": StoredVariable(
-            "case", [s.wind_speed for s in cases], "mean wind", "m/s"
-        ),
-        "case_turbulence": StoredVariable("case", turbulence, "turbulence class or intensity"),
+        "case_wind_speed": variable("case", [s.wind_speed for s in cases], "mean wind", "m/s"),
+        "case_turbulence": variable("case", turbulence, "turbulence class or intensity"),
         "sea_kind": sea("kind", "wave spectrum"),
         "significant_height": sea("significant_height", "significant wave height", "m"),
         "wave_peak_period": sea("peak_period", "peak period of the waves", "s"),
         "sea_heading": sea("heading", "mean direction of wave propagation", "rad"),
-        "wave_psd": StoredVariable(
+        "wave_psd": variable(
             "case heading frequency", waves, "wave spectrum of each heading", "m2/Hz"
         ),
-        "wind_psd": StoredVariable(
+        "wind_psd": variable(
             "case frequency", wind, "spectrum of the rotor-effective wind speed", "(m/s)2/Hz"
         ),
-        "lateral_psd": StoredVariable(
+        "lateral_psd": variable(
             "case frequency",
             lateral,
             "spectrum of the lateral wind speed over the rotor, without its coherent part",
             "(m/s)2/Hz",
         ),
-        "gradient_psd": StoredVariable(
+        "gradient_psd": variable(
             "case gradient frequency",
             gradients,
             "spectra of the gradients of the wind, without their coherent parts",
             "(1/s)2/Hz",
         ),
-        "drag_damping": StoredVariable(
-            "case motion motion_column", drag, "linearised drag", _MATRIX
-        ),
-        "drag_iterations": StoredVariable(
-            "case", [r.iterations for r in responses], "drag iterations"
-        ),
+        "drag_damping": variable("case motion motion_column", drag, "linearised drag", _MATRIX),
+        "drag_iterations": variable("case", [r.iterations for r in responses], "drag iterations"),
     }
 
 
-def _transfers(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, StoredVariable]:
+def _transfers(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, xr.Variable]:
     channels = [item.channels for item in loads]
     return {
-        name: StoredVariable(
+        name: variable(
             f"case {dimension} frequency channel",
             _padded([_aligned(getattr(c, attribute), c.names, names) for c in channels]),
             f"transfer function of each channel to {cause}",
@@ -204,31 +196,30 @@ def _transfers(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[st
     }
 
 
-def _spectra(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, StoredVariable]:
+def _spectra(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, xr.Variable]:
     spectra = [
         _aligned(np.stack([i.spectra, *i.spectra_by_cause]), i.channels.names, names) for i in loads
     ]
     total, waves, wind = _PER_HERTZ * _padded(spectra).swapaxes(0, 1)
     dims, part = "case frequency channel", "part of the response spectrum that {} cause"
     return {
-        "psd": StoredVariable(dims, total, "response spectrum", _SPECTRUM),
-        "psd_waves": StoredVariable(dims, waves, part.format("waves"), _SPECTRUM),
-        "psd_wind": StoredVariable(dims, wind, part.format("wind and rotation"), _SPECTRUM),
+        "psd": variable(dims, total, "response spectrum", _SPECTRUM),
+        "psd_waves": variable(dims, waves, part.format("waves"), _SPECTRUM),
+        "psd_wind": variable(dims, wind, part.format("wind and rotation"), _SPECTRUM),
     }
 
 
-def _statistics(statistics: Statistics) -> dict[str, StoredVariable]:
+def _statistics(statistics: Statistics) -> dict[str, xr.Variable]:
     variables = {}
     for key, values in statistics.columns().items():
         name = key.removesuffix("_standard_error")
         text, unit = _STATISTICS[name]
         text = text if name == key else f"standard error of the {text}"
-        values = np.full(statistics.mean.shape, values)
-        variables[key] = StoredVariable("case channel", values, text, unit)
+        variables[key] = variable("case channel", values, text, unit)
     return variables
 
 
-def _points(assembly: OperatingPoints) -> dict[str, StoredVariable]:
+def _points(assembly: OperatingPoints) -> dict[str, xr.Variable]:
     points, names, dofs = assembly.points, _modes(assembly), _dofs(assembly)
     square, by_mode = "operating_point dof dof_column", "operating_point mode"
     shape = np.full((len(points), len(dofs), len(names)), np.nan, dtype=complex)
@@ -242,7 +233,7 @@ def _points(assembly: OperatingPoints) -> dict[str, StoredVariable]:
     offset = [_on_dofs(np.array([*p.mean_offset.values()]), p.system.dofs, dofs) for p in points]
     speed = [p.turbine.rotor_speed for p in points]
     matrices = {
-        name: StoredVariable(
+        name: variable(
             square,
             [_on_dofs(getattr(p.matrices, name), p.matrices.dofs, dofs) for p in points],
             SystemMatrices.contents[name],
@@ -252,55 +243,49 @@ def _points(assembly: OperatingPoints) -> dict[str, StoredVariable]:
     }
     speeds = [p.wind_speed for p in points]
     return {
-        "operating_point": StoredVariable("operating_point", speeds, "mean wind", "m/s"),
-        "dof": StoredVariable("dof", dofs),
-        "dof_column": StoredVariable("dof_column", dofs),
-        "dof_unit": StoredVariable("dof", [dof_unit(d) for d in dofs]),
-        "mode": StoredVariable("mode", names),
-        "mean_offset": StoredVariable(
-            "operating_point dof", offset, "equilibrium without waves", _DOF
-        ),
-        "rotor_speed": StoredVariable(
+        "operating_point": variable("operating_point", speeds, "mean wind", "m/s"),
+        "dof": variable("dof", dofs),
+        "dof_column": variable("dof_column", dofs),
+        "dof_unit": variable("dof", [dof_unit(d) for d in dofs]),
+        "mode": variable("mode", names),
+        "mean_offset": variable("operating_point dof", offset, "equilibrium without waves", _DOF),
+        "rotor_speed": variable(
             "operating_point", speed, "rotor speed of the linearisation", "rad/s"
         ),
         **matrices,
-        "period": StoredVariable(by_mode, period, "undamped natural period", "s"),
-        "damping_ratio": StoredVariable(by_mode, damping, "damping ratio without drag", "1"),
-        "mode_shape": StoredVariable("operating_point dof mode", shape, "natural mode", _DOF),
+        "period": variable(by_mode, period, "undamped natural period", "s"),
+        "damping_ratio": variable(by_mode, damping, "damping ratio without drag", "1"),
+        "mode_shape": variable("operating_point dof mode", shape, "natural mode", _DOF),
     }
 
 
-def _hydro(assembly: OperatingPoints) -> dict[str, StoredVariable]:
+def _hydro(assembly: OperatingPoints) -> dict[str, xr.Variable]:
     hydro = tabulated(assembly.model.hydro)
     frequency, heading, square = "hydro_frequency", "hydro_heading", "motion motion_column"
     omega_text = "angular frequency of the hydrodynamic coefficients"
     infinite = infinite_added_mass(hydro)
     damping = hydro.radiation_damping
     out = {
-        frequency: StoredVariable(frequency, hydro.omega, omega_text, "rad/s"),
-        "added_mass": StoredVariable(
-            f"{frequency} {square}", hydro.added_mass, "added mass", _MATRIX
-        ),
-        "radiation_damping": StoredVariable(
+        frequency: variable(frequency, hydro.omega, omega_text, "rad/s"),
+        "added_mass": variable(f"{frequency} {square}", hydro.added_mass, "added mass", _MATRIX),
+        "radiation_damping": variable(
             f"{frequency} {square}", damping, "radiation damping", _MATRIX
         ),
-        "added_mass_infinite": StoredVariable(
+        "added_mass_infinite": variable(
             square, infinite, "added mass at infinite frequency", _MATRIX
         ),
     }
     if hydro.hydrostatic_stiffness is not None:
         text = "stiffness of buoyancy, without weight"
-        out["hydrostatic_stiffness"] = StoredVariable(
-            square, hydro.hydrostatic_stiffness, text, _MATRIX
-        )
+        out["hydrostatic_stiffness"] = variable(square, hydro.hydrostatic_stiffness, text, _MATRIX)
     if hydro.excitation is not None:
         text, dims = "wave heading of the excitation", f"{heading} {frequency} motion"
-        out[heading] = StoredVariable(heading, hydro.heading, text, "rad")
-        out["excitation"] = StoredVariable(dims, hydro.excitation, "wave excitation", "N/m, N m/m")
+        out[heading] = variable(heading, hydro.heading, text, "rad")
+        out["excitation"] = variable(dims, hydro.excitation, "wave excitation", "N/m, N m/m")
     return out
 
 
-def _moorings(assembly: OperatingPoints) -> dict[str, StoredVariable]:
+def _moorings(assembly: OperatingPoints) -> dict[str, xr.Variable]:
     system, states = assembly.model.mooring, assembly.mooring_states
     if system is None:
         return {}
@@ -309,21 +294,21 @@ def _moorings(assembly: OperatingPoints) -> dict[str, StoredVariable]:
     shapes, tensions = ([profile[k] for profile in profiles] for k in (0, 1))
     offset, force, moved = force_offset_curve(system, 0.0, [s.offset for s in states])
     out = {
-        "line": StoredVariable("line", [str(n) for n in system.line_names], "mooring line"),
-        "line_position": StoredVariable(
+        "line": variable("line", [str(n) for n in system.line_names], "mooring line"),
+        "line_position": variable(
             f"{line} line_node axis", shapes, "shape of the lines, x, y, z", "m"
         ),
-        "line_tension": StoredVariable(
+        "line_tension": variable(
             f"{line} line_node",
             tensions,
             "static tension along the lines, from their first ends",
             "N",
         ),
-        "mooring_offset": StoredVariable("mooring_offset", offset, "platform moved along x", "m"),
-        "mooring_offset_force": StoredVariable(
+        "mooring_offset": variable("mooring_offset", offset, "platform moved along x", "m"),
+        "mooring_offset_force": variable(
             "mooring_offset", force, "restoring force of the moorings", "N"
         ),
-        "mooring_offset_tension": StoredVariable(
+        "mooring_offset_tension": variable(
             "mooring_offset line",
             moved.fairlead_tension,
             "fairlead tension of the platform moved along x",
@@ -344,13 +329,13 @@ def _moorings(assembly: OperatingPoints) -> dict[str, StoredVariable]:
         ("force", "mooring_", f"{point} motion", "force of the moorings", "N, N m"),
         ("stiffness", "mooring_", f"{point} motion motion_column", "mooring stiffness", _MATRIX),
     ):
-        out[name + key] = StoredVariable(dims, [getattr(s, key) for s in states], text, unit)
+        out[name + key] = variable(dims, [getattr(s, key) for s in states], text, unit)
     return out
 
 
 def _line_tensions(
     assembly: OperatingPoints, loads: Sequence[LoadCaseResult]
-) -> dict[str, StoredVariable]:
+) -> dict[str, xr.Variable]:
     """Return the deviation of the tension along dynamic lines."""
     if assembly.model.mooring is None or any(item.response.lines is None for item in loads):
         return {}
@@ -361,7 +346,7 @@ def _line_tensions(
         _, spectra = tension_along(item.point.system.mooring, item.mooring, item.response)
         deviation.append(np.sqrt(spectra @ integration_weights(item.omega)))
     text = "standard deviation of the tension along dynamic lines, from their first ends"
-    return {"line_tension_std": StoredVariable("case line line_element", deviation, text, "N")}
+    return {"line_tension_std": variable("case line line_element", deviation, text, "N")}
 
 
 def _padded(arrays: Sequence[np.ndarray]) -> np.ndarray:

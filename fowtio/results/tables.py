@@ -378,22 +378,22 @@ def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
     )
 
 
-def standard_errors(loads: Sequence[LoadCaseResult]) -> Table | None:
+def standard_errors(item: LoadCaseResult) -> Table | None:
     """Return the sampling errors of the statistics; None without a closed-loop simulation."""
-    rows = []
-    for item in filter(is_simulated, loads):
-        found = item.all_statistics
-        for name, si, errors in zip(found.names, found.units, found.standard_error, strict=True):
-            unit, factor = display_unit(si)
-            rows.append((item.case.name, name, unit, *(errors * factor).tolist()))
-    if not rows:
+    if not is_simulated(item):
         return None
+    statistics = item.all_statistics
+    rows = []
+    for name, si, errors in zip(
+        statistics.names, statistics.units, statistics.standard_error, strict=True
+    ):
+        unit, factor = display_unit(si)
+        rows.append((name, unit, *(errors * factor).tolist()))
     headings = ("Mean", "Std", "DEL", "Expected max", "Expected min")
     return Table(
         name="standard_errors",
-        title="Standard errors of the statistics"
-        + (f": {loads[0].case.name}" if len(loads) == 1 else ""),
-        columns=columns("Load case", "Channel", "Unit", *(f"{name} [{ROW}]" for name in headings)),
+        title=f"Standard errors of the statistics: {item.case.name}",
+        columns=columns("Channel | Unit", *(f"{name} [{ROW}]" for name in headings)),
         rows=tuple(rows),
         note="Sampling error of the closed-loop simulation, which SamplingTol or NRealisations"
         " reduces. It does not include the error of the model.",

@@ -167,6 +167,7 @@ class Statistics:
     def columns(self) -> dict[str, np.ndarray]:
         """Return the statistics (..., c) and their standard errors by their names in outputs."""
         values = {key: getattr(self, attribute) for attribute, key in STATISTIC_KEYS.items()}
+        values["wohler_exponent"] = np.full(self.mean.shape, self.exponent)
         for k, attribute in enumerate(ESTIMATES):
             values[f"{STATISTIC_KEYS[attribute]}_standard_error"] = self.standard_error[..., k]
         return values
@@ -244,7 +245,6 @@ class Statistics:
 
     def select(self, names: Sequence[str]) -> Statistics:
         """Return the statistics of some channels, in the given order."""
-        names = [names] if isinstance(names, str) else names
         index = np.array([self.index(name) for name in names], dtype=int)
         return replace(
             self,

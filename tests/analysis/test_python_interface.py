@@ -9,6 +9,7 @@ from matplotlib.figure import Figure
 
 import fowtio
 from fowtio.results.study_results import StudyResults
+from model.frequencies import integration_weights
 
 SEA = fowtio.SeaState(significant_height=4.0, peak_period=10.0)
 CASE = fowtio.LoadCase(name="sea", wind_speed=0.0, turbulence=None, sea=SEA, hours=8766.0)
@@ -44,12 +45,12 @@ def test_a_command_is_given_only_if_it_repeats_the_analysis(spar):
 
 
 def test_fatigue_takes_the_changed_model_and_its_settings(taut):
-    expected = taut.statistics.select("T[1]")
-    found = fowtio.fatigue_study(taut).loads.statistics.select("T[1]")
+    expected = taut.statistics["T[1]"]
+    found = fowtio.fatigue_study(taut).loads.statistics["T[1]"]
     assert found.maximum == pytest.approx(expected.maximum)
     for model in (taut.model, replace(taut.model, source=None)):
         study = fowtio.fatigue_study(model, cases=[CASE])
-        assert study.loads.statistics.select("T[1]").std == pytest.approx(expected.std)
+        assert study.loads.statistics["T[1]"].std == pytest.approx(expected.std)
 
 
 def test_results_are_compared_in_memory(spar, taut):
@@ -89,8 +90,9 @@ def test_a_gain_of_the_wrong_sign(spar):
         fowtio.analyse(model, [case], fowtio.Settings(realisations=16, seed=3))
 
 
-def test_the_psd_per_hertz_is_the_squared_rao_times_the_wave_spectrum(oc4_loads):
-    storm = oc4_loads["storm"]
+def test_the_psd_per_hertz_is_the_squared_rao_times_the_wave_spectrum(oc4):
+    linear = oc4.model.with_value("options.drag_model", "relative")
+    (storm,) = fowtio.analyse(linear, [oc4.named_case("storm")])
     rao = storm.rao.sel(channel="PtfmHeave", heading=30.0)
     assert storm.rao.dims == ("channel", "heading", "frequency")
     assert (rao.unit, rao.frequency.units, rao.heading.units) == ("m", "Hz", "deg")
@@ -100,18 +102,18 @@ def test_the_psd_per_hertz_is_the_squared_rao_times_the_wave_spectrum(oc4_loads)
     waves = storm.to_xarray().wave_psd.sel(heading=30.0)
     assert 4 * waves.integrate("frequency") ** 0.5 == pytest.approx(7.0, rel=0.01)  # Hs
     assert 1 / waves.idxmax() == pytest.approx(12.0, rel=0.02)  # Tp
-    # The third-order part of the drag adds a little to the linear response.
-    linear = (abs(rao) ** 2 * waves).integrate("frequency")
-    assert storm.psd.sel(channel="PtfmHeave").integrate("frequency") == pytest.approx(
-        linear, rel=0.01
-    )
+    psd = storm.psd.sel(channel="PtfmHeave")
+    np.testing.assert_allclose(psd, abs(rao) ** 2 * waves, rtol=1e-6, atol=1e-12)
 
 
 def test_the_psd_integrates_to_the_variance(oc4_loads):
     result = oc4_loads["operating"]
     for channel in ("PtfmPitch", "TwrBsMyt", "T[2]"):
-        variance = float(result.psd.sel(channel=channel).integrate("frequency"))
+        psd = result.psd.sel(channel=channel)
+        variance = integration_weights(psd.frequency.values) @ psd.values
         assert variance == pytest.approx(result.statistics[channel].std ** 2, rel=1e-6)
+        # xarray integrates by the trapezoidal rule, and the statistics are of fourth order.
+        assert float(psd.integrate("frequency")) == pytest.approx(variance, rel=5e-3)
 
 
 def test_a_statistic_has_one_name_everywhere(oc4, oc4_loads):

@@ -270,8 +270,7 @@ class TestNetcdf:
         for k, point in enumerate(oc4.points):
             np.testing.assert_array_equal(data.mean_offset.values[k], [*point.mean_offset.values()])
             np.testing.assert_array_equal(data.stiffness.values[k], point.mean.stiffness)
-            mass = data.mass.values[k].copy()
-            mass[:6, :6] -= infinite_added_mass(oc4.model.hydro)
+            mass = data.mass.values[k]
             # rounding of a sum of 1e10 kg m2
             np.testing.assert_allclose(mass, point.system.mass, rtol=0, atol=1e-4)
             found = data.period.isel(operating_point=k).sel(mode=list(point.modes.names))

@@ -215,7 +215,7 @@ def _load_case_section(item: LoadCaseResult) -> Section:
     return Section(
         f"Responses and loads: {name}",
         [text, tables.statistics_table(item), Figures(group=f"spectra {name}")],
-        fold=[tables.standard_errors([item])],
+        fold=[tables.standard_errors(item)],
     )
 
 

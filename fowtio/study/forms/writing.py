@@ -37,7 +37,8 @@ def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
                 lines += [_rule(item.title), *_table(item, values[item.key])]
             else:
                 text = _written(item, values[item.key], "DEFAULT", quote=True)
-                lines.append(_line(text, item.name, item.help, item.kind.unit))
+                unit = f" ({item.kind.unit})" if item.kind.unit else ""
+                lines.append(f"{text:<12} {item.name:<14} - {item.help}{unit}")
     return "\n".join([*lines, f"END of {form.what}", ""])
 
 
@@ -78,25 +79,30 @@ class EditedFile:
 
     def remove_table(self, table: FormTable) -> None:
         """Leave a table out of the text, if the file has it."""
-        if found := self._given.get(table.name.lower()):
-            _, heading, rows = self._table(table.name.lower())
-            self._removed |= {found[0], *heading, *(line for line, _ in rows)}
+        self._removed.update(self._span(table))
 
     def with_table(self, table: FormTable, rows: Sequence[Mapping], comments: Sequence[str]) -> str:
         """Return the text with a table replaced, or added below the title."""
         new = [_rule(table.title), *(f"! {text}" for text in comments), *_table(table, rows)]
         start = end = 2
-        if found := self._given.get(table.name.lower()):
-            _, heading, old = self._table(table.name.lower())
-            start = found[0] - 1
-            end = max([found[0], *heading, *(line for line, _ in old)])
-            while start > 2 and is_rule(self._lines[start - 1]):  # its old title and comments
-                start -= 1
+        if span := self._span(table):
+            start = span[0] - 1
+            end = span[-1]
         else:
             new.append("-" * 80)
         kept = [(k, text) for k, text in enumerate(self._lines, 1) if k not in self._removed]
         before, after = [t for k, t in kept if k <= start], [t for k, t in kept if k > end]
         return "\n".join([*before, *new, *after, ""])
+
+    def _span(self, table: FormTable) -> range:
+        """Line numbers of a table with its title and comments; empty if the file lacks it."""
+        if table.name.lower() not in self._given:
+            return range(0)
+        first, (_, lines) = self._given[table.name.lower()]
+        last = lines[-1][0] if lines else first
+        while first > 3 and is_rule(self._lines[first - 2]):
+            first -= 1
+        return range(first, last + 1)
 
     def _table(self, name: str) -> tuple[list[str], list[int], Sequence[tuple[int, list[str]]]]:
         """Column names, the lines of names and units, and line and cells of each row."""
@@ -113,10 +119,6 @@ class EditedFile:
 
 def _rule(text: str) -> str:
     return f"------- {text} ".ljust(80, "-")
-
-
-def _line(text: str, name: str, words: str, unit: str = "") -> str:
-    return f"{text:<12} {name:<14} - {words}" + (f" ({unit})" if unit else "")
 
 
 def _written(item: Value, value: Any, blank: str, *, quote: bool) -> str:
