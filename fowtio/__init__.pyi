@@ -4,7 +4,6 @@ from fowtio.analysis.farm.model import Farm as Farm
 from fowtio.analysis.farm.model import Floater as Floater
 from fowtio.analysis.load_case import LoadCase as LoadCase
 from fowtio.analysis.model import Model as Model
-from fowtio.design.cost import cost_study as cost_study
 from fowtio.design.floater.examples import start_study as start_study
 from fowtio.design.floater.from_hull import new_study as new_study
 from fowtio.design.optimisation.run import optimise_study as optimise_study

@@ -34,7 +34,6 @@ def calls(oc4_folder, oc4, tmp_path_factory):
         "compare": (([nothing],), {}, fowtio.FowtioError),
         "contour_study": ((site,), {"return_period": -1.0}, fowtio.FowtioError),
         "convert": ((nothing, folder / "out.csv"), {}, fowtio.FowtioError),
-        "cost_study": (("tuscany",), {}, None),
         "export_fmu": ((oc4, folder / "x.fmu"), {"case": "nothing"}, fowtio.FowtioError),
         "fatigue_study": (
             (replace(oc4.model.source.study, deck=nothing), site),

@@ -83,7 +83,8 @@ def cost_study(name: str | Path) -> CostStudy:
 
     Examples
     --------
-    >>> {design.name: design.total for design in fowtio.cost_study("tuscany").designs}
+    >>> from fowtio.design.cost import cost_study
+    >>> {design.name: design.total for design in cost_study("tuscany").designs}
     """
     file, designs, problems = read_cost(name), [], []
     for row in file.designs:

@@ -85,17 +85,6 @@ class DesignSpace:
             out[:, -1] = self.length_rule(out)
         return out
 
-    def completed(self, designs) -> np.ndarray:
-        """Return designs (N, d) with NaN replaced by the fixed dimensions and the length rule."""
-        out = np.array(np.atleast_2d(designs), dtype=float)
-        for name, value in self.fixed.items():
-            column = out[:, self.names.index(name)]
-            column[np.isnan(column)] = value
-        open_length = np.isnan(out[:, -1])
-        if self.length_rule is not None and open_length.any():
-            out[open_length, -1] = self.length_rule(out[open_length])
-        return out
-
     def indices(self, designs) -> np.ndarray:
         """Return the indices (N, v) of the grid nearest to designs (N, d)."""
         designs = np.atleast_2d(designs)

@@ -1,6 +1,6 @@
 """The published designs of an optimisation file (table PUBLISHED DESIGNS), recomputed.
 
-    python validation/scripts/published_designs.py STUDY FOLDER
+    python -m validation.scripts.published_designs STUDY FOLDER
 
 FOLDER is the output folder of `fowtio optimise STUDY`, whose history is reused. If it has no
 history, the optimisation runs first.
@@ -19,6 +19,7 @@ from fowtio.design.optimisation.run import OptimisationResult, optimise_study
 from fowtio.design.optimisation.sensitivity import broken
 from fowtio.design.optimisation.tables import why
 from fowtio.study.optimisation import load_optimisation
+from validation.tools.published import completed
 
 
 def recomputed(result: OptimisationResult) -> pd.DataFrame:
@@ -31,7 +32,7 @@ def recomputed(result: OptimisationResult) -> pd.DataFrame:
     for published in result.study.published:
         stage = result.stages[published.stage]
         names = [*published.values, *objectives, *(c.quantity for c in stage.constraints)]
-        designs = stage.space.completed(published.design[None])
+        designs = completed(stage.space, published.design[None])
         evaluation = evaluate(result.model, designs, names)
         rows[published.stage, published.name] = {
             **dict(zip(result.dimensions, designs[0], strict=True)),

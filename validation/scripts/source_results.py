@@ -1,7 +1,7 @@
 """The experiments behind docs/validation/source_results.md: why some results differ from those
 of the source thesis.
 
-    python validation/scripts/source_results.py NAME
+    python -m validation.scripts.source_results NAME
 
 surge     peaks of the surge RAO with the wave excitation of other water depths
 tower     tower-base moments with and without turbulence
@@ -47,6 +47,7 @@ from model.environment.airy import wavenumber
 from model.environment.sea import SeaState, wave_spectrum
 from model.environment.wind import WindState, wind_spectrum
 from model.hydro.database import interpolate
+from validation.tools.published import completed
 
 TABLE_11 = {  # diameter, radius, draft [m]; peak of the surge RAO [m/m]
     "surge": (14.0, 39.0, 22.5, 20.53),
@@ -79,7 +80,7 @@ def surge_peak(design: Design, depth: float) -> float:
 def surge() -> None:
     """Print the peaks of the surge RAO of table 11 with the excitation of four water depths."""
     model = designs_of(load_optimisation("rao_peaks"))
-    sizes = model.space("hull").completed([[*v[:3], np.nan, np.nan] for v in TABLE_11.values()])
+    sizes = completed(model.space("hull"), [[*v[:3], np.nan, np.nan] for v in TABLE_11.values()])
     printed = [v[3] for v in TABLE_11.values()]
     print("| | " + " | ".join(TABLE_11) + " |\n" + "|---" * 5 + "|")
     print("| printed | " + " | ".join(f"{p:.1f}" for p in printed) + " |")

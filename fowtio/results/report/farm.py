@@ -78,7 +78,10 @@ def farm_document(results: FarmResults, name: str) -> Document:
             ("Layout", [layout, offsets, anchors]),
             ("Natural periods", [periods]),
             ("Tensions", summary[1:]),
-            ("Statistics", [statistics_sheet(results.to_pandas(), results.settings)]),
+            (
+                "Statistics",
+                [statistics_sheet(results.to_pandas(), results.settings)] if loads else [],
+            ),
         ],
         drawings=lambda: farm_drawings(results),
     )

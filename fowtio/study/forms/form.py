@@ -393,7 +393,9 @@ def _headed_table(form: Form, cells: Sequence[str]) -> FormTable | None:
 
     tables = [item for item in form.items().values() if isinstance(item, FormTable)]
     table = max(tables, key=matches, default=None)
-    return table if table and 2 * matches(table) > len(names) else None
+    # Columns that the user names do not count against a table that takes them.
+    size = min(len(names), len(table.columns)) if table and table.further else len(names)
+    return table if table and 2 * matches(table) > size else None
 
 
 def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_Line]:
