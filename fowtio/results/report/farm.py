@@ -71,7 +71,6 @@ def farm_document(results: FarmResults, name: str) -> Document:
             Section("Natural periods", [periods]),
             *(_load_case_section(item, results) for item in loads),
             Section("Assumptions", [Bullets("", _assumptions(results))]),
-            Section("Settings", [tables.settings_table(results.settings)]),
         ],
         sheets=[
             ("Key figures", summary[:1]),
@@ -82,6 +81,7 @@ def farm_document(results: FarmResults, name: str) -> Document:
                 "Statistics",
                 [statistics_sheet(results.to_pandas(), results.settings)] if loads else [],
             ),
+            ("Settings", [tables.settings_table(results.settings)]),
         ],
         drawings=lambda: farm_drawings(results),
     )
