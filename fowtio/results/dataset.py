@@ -278,7 +278,7 @@ def _hydro(assembly: OperatingPoints) -> dict[str, xr.Variable]:
     if hydro.hydrostatic_stiffness is not None:
         text = "stiffness of buoyancy, without weight"
         out["hydrostatic_stiffness"] = variable(square, hydro.hydrostatic_stiffness, text, _MATRIX)
-    if hydro.excitation is not None:
+    if hydro.excitation is not None and hydro.heading is not None:
         text, dims = "wave heading of the excitation", f"{heading} {frequency} motion"
         out[heading] = variable(heading, hydro.heading, text, "rad")
         out["excitation"] = variable(dims, hydro.excitation, "wave excitation", "N/m, N m/m")

@@ -270,14 +270,14 @@ def test_tables_of_the_study_are_read(study):
     [
         (
             ("operating     PtfmSurge   3.0", "elsewhere     PtfmSurge   3.0"),
-            "line 55: elsewhere: no reference time series of this load case",
+            "line 53: elsewhere: no reference time series of this load case",
         ),
         (
             ("operating     PtfmSurge   3.0", "operating     PtfmSurge   -3.0"),
-            "line 55: Std is -3.0, expected a number above 0",
+            "line 53: Std is -3.0, expected a number above 0",
         ),
-        (("operating     PtfmSurge   3.0", "operating     PtfmSurge   x"), "line 55: Std is 'x'"),
-        (("decay_surge", "decay_sway"), "line 66: DecayFile is "),
+        (("operating     PtfmSurge   3.0", "operating     PtfmSurge   x"), "line 53: Std is 'x'"),
+        (("decay_surge", "decay_sway"), "line 64: DecayFile is "),
         (
             (
                 "END of study",
