@@ -11,6 +11,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.load_case_points import as_assembly
 from fowtio.errors import CaseError, FormatError
 from fowtio.export.fmu.check import check_fmu
 from fowtio.formats.deck.account.entries import account
@@ -116,7 +117,9 @@ def test_gradients_load_the_blades_as_the_shear_input_of_openfast_does(spar):
 def test_holding_the_rotor_in_turbulence_is_a_warning(spar):
     study = spar.source.study
     held = fowtio.build(replace(study, parts=replace(study.parts, controller=None)))
-    assert [a.severity for a in held.alerts if a.code == "open_loop"] == ["warning"]
+    assert [a.severity for a in assembly_alerts(as_assembly(held)) if a.code == "open_loop"] == [
+        "warning"
+    ]
 
 
 def test_a_locked_generator_is_named():

@@ -134,7 +134,7 @@ def test_a_wrong_wind_speed_is_noticed(stated):
 
 def test_a_missing_wind_input_is_a_warning(change):
     change(lambda record: replace(record, input_names=("none",) * len(record.input_names)))
-    alerts = fowtio.build(study("system", 9)).alerts
+    alerts = assembly_alerts(assemble_study(study("system", 9)))
     assert [a.severity for a in alerts if "Disturbnc 1" in a.remedy] == ["warning"]
 
 

@@ -131,7 +131,7 @@ def test_load_inputs_give_the_geometry_and_mass_of_elastodyn(study, files, deck)
 def test_whole_system_files_without_their_deck_keep_the_damping_positive(study, oc4, tmp_path):
     """The study's deck has drag, which the files lack and which must not be subtracted."""
     (tmp_path / "copy.lin").write_bytes((LIN / "parked/main.1.lin").read_bytes())
-    found = fowtio.build(study(DECK, row(0, tmp_path / "copy.lin"))).points[0].modes
+    found = as_assembly(fowtio.build(study(DECK, row(0, tmp_path / "copy.lin")))).points[0].modes
     assert found.damping_ratio == pytest.approx(oc4.points[0].modes.damping_ratio, abs=1e-4)
 
 
@@ -300,8 +300,9 @@ def test_all_structural_modes_about_a_lower_reference_point(study, tmp_path):
     files = row(0, folder / "main.1.lin")
     with pytest.raises(CaseError, match="PtfmRef"):
         fowtio.build(study(FLOATER, files))
-    found = fowtio.build(study(FLOATER | {"PtfmRef": "0 0 -5"}, files)).points[0]
-    expected = replace(fowtio.build(folder / "main.fst"), dofs=found.system.dofs).points[0].modes
+    found = as_assembly(fowtio.build(study(FLOATER | {"PtfmRef": "0 0 -5"}, files))).points[0]
+    of_deck = replace(fowtio.build(folder / "main.fst"), dofs=found.system.dofs)
+    expected = as_assembly(of_deck).points[0].modes
     assert found.modes.frequency == pytest.approx(expected.frequency, rel=0.01)
 
 
@@ -401,9 +402,13 @@ def test_regression_files_of_openfast_without_their_deck(study, tmp_path, name):
     """All 22 degrees of freedom, with drag, additional matrices and ballast in members."""
     deck = Path(os.environ["FOWTIO_DECKS"]) / "rtest5" / name / f"{name}.fst"
     (tmp_path / "copy.lin").write_bytes(deck.with_suffix(".1.lin").read_bytes())
-    found = fowtio.build(study({"Deck": deck}, row(0, tmp_path / "copy.lin"))).points[0].modes
+    found = (
+        as_assembly(fowtio.build(study({"Deck": deck}, row(0, tmp_path / "copy.lin"))))
+        .points[0]
+        .modes
+    )
     rigid = fowtio.build(replace(fowtio.load(deck), dofs=PLATFORM_DOFS + TOWER_MODES))
-    assert found.frequency == pytest.approx(rigid.points[0].modes.frequency, rel=0.01)
+    assert found.frequency == pytest.approx(as_assembly(rigid).points[0].modes.frequency, rel=0.01)
     assert found.damping_ratio.min() > -1e-4
 
 
