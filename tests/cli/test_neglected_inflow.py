@@ -15,8 +15,9 @@ pytestmark = pytest.mark.extended
 
 def add_column(study, name, unit, value):
     lines = study.read_text().split("\n")
-    at = next(k for k, line in enumerate(lines) if "NStates" in line)
-    for k, cell in enumerate([name, unit, *[value] * int(lines[at].split()[0])], at + 1):
+    start = next(k for k, line in enumerate(lines) if line.startswith("Name "))  # of the load cases
+    end = next(k for k in range(start, len(lines)) if lines[k].startswith("---"))
+    for k, cell in enumerate([name, unit, *[value] * (end - start - 2)], start):
         lines[k] += f"  {cell}"
     study.write_text("\n".join(lines))
 
