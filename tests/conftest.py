@@ -212,7 +212,7 @@ Trial
 7                DOFs          - degrees of freedom
 ---------------------- LINEARISATIONS ------------------------------------------
 {linearisations}
----------------------- SEA AND WIND STATES -------------------------------------
+---------------------- LOAD CASES ----------------------------------------------
 1                NStates       - rows of the table
 Name          WindSpeed  Turbulence  Spectrum     Hs        Tp    Gamma  WaveDir
 (-)           (m/s)      (- or %)    (-)          (m)       (s)   (-)    (deg)
@@ -269,7 +269,7 @@ def small_study(tmp_path):
     its own.
     """
     text = (OC4.parent / "sites" / "tuscany.opt").read_text()
-    rows = text[text.index("7            NFrequencies") : text.index("------- DESIGN VARIABLES")]
+    rows = text[text.index("! At equal ratios") : text.index("------- DESIGN VARIABLES")]
     text = (
         text.replace(rows, BANDS)
         .replace("200         4  ", "8           3  ")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import doctest
 import inspect
 import io
+import pkgutil
 import re
 import shlex
 import shutil
@@ -20,6 +21,7 @@ from formats.series_samples import hawc2
 from typer.main import get_command
 
 import fowtio
+import fowtio.forces
 from fowtio.cli import app
 from fowtio.formats.openfast.output import read_output
 from model.environment.metocean.joint_distribution import sample
@@ -36,7 +38,7 @@ NOT_RUN = (
     r"operating\.fowt --site|results/site/",  # hundreds of closed-loop load cases, or their results
 )
 SLOW_COMMANDS = (
-    r"^(loads|statespace|modes main|validate validation|contour .*--case)",
+    r"^(loads|statespace|modes main|validate validation|contour .*--study)",
     r"^(run (study|spar|lin)/|simulate study/|fmu (my_study/oc4_operating|.*--check))",
     r"^(bem|linearise|mbc|openfast (?!main))",
     r"^(fmu validation/|simulate turbine\.fmu)",
@@ -59,7 +61,12 @@ SMALL_FILES = {
     "2001-01-01 01:00,8,250,1.5,8\n2001-01-01 02:00,18,280,3.6,10.5\n",
     "lines.csv": "Lines,Component,Diameter [m],MBL [kN]\n1 2 3,studless_chain,0.0766,6100\n",
 }
-FUNCTIONS = [name for name in fowtio.__all__ if inspect.isfunction(getattr(fowtio, name))]
+DOCUMENTED = re.findall(r"^::: (\S+)", PAGES["python"].read_text("utf-8"), re.M)
+FUNCTIONS = {
+    path.rpartition(".")[2]: value
+    for path in DOCUMENTED
+    if inspect.isfunction(value := pkgutil.resolve_name(path))
+}
 SLOW_EXAMPLES = (
     *("calibrate", "check_fmu", "export_fmu", "simulate_fmu"),
     *("state_space", "validate", "write_explorer"),
@@ -223,7 +230,7 @@ def own_files(my_study, oc4_folder, tmp_path_factory):
     (own / "wamit").mkdir()
     for file in (ROOT / "validation/oc3_spar/input/hydro").iterdir():
         shutil.copy(file, own / "wamit" / f"hull{file.suffix}")
-    (own / "tests.fowt").write_text(_block("calibrate", "NDecay"), encoding="utf-8")
+    (own / "tests.fowt").write_text(_block("calibrate", "DECAY TESTS"), encoding="utf-8")
     for name in ("heave1", "pitch1", "pitch2"):
         decay = _at_model_scale(own / f"decay_{name[:-1]}.outb", 50)
         decay.to_csv(own / f"{name}.csv", index=False)
@@ -279,8 +286,8 @@ def test_demo_runs(examples, cli):
 @pytest.mark.extended
 def test_example_of_function_runs(name, examples):
     """Examples that need OpenFAST, the reader's file or minutes are marked SKIP, and compiled."""
-    found = doctest.DocTestParser().get_examples(getattr(fowtio, name).__doc__)
-    assert any(f"fowtio.{name}(" in example.source for example in found)
+    found = doctest.DocTestParser().get_examples(FUNCTIONS[name].__doc__)
+    assert any(f"{name}(" in example.source for example in found)
     names = {"fowtio": fowtio}
     for example in found:
         code = compile(example.source, name, "exec")
@@ -289,8 +296,9 @@ def test_example_of_function_runs(name, examples):
 
 
 def test_every_public_name_is_on_the_python_page():
-    named = set(re.findall(r"^::: fowtio\.(\w+)", PAGES["python"].read_text("utf-8"), re.M))
-    assert named == set(fowtio.__all__) - {"__version__"}
+    public = [f"fowtio.{name}" for name in fowtio.__all__ if name != "__version__"]
+    public += [f"fowtio.forces.{name}" for name in fowtio.forces.__all__]
+    assert set(public) <= set(DOCUMENTED)
 
 
 def test_the_architecture_page_names_files_and_functions_that_exist():

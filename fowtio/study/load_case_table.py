@@ -173,7 +173,8 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
 
     Examples
     --------
-    >>> cases = fowtio.read_load_cases("validation/oc4_deepcwind/load_cases.csv")
+    >>> from fowtio.study.load_case_table import read_load_cases
+    >>> cases = read_load_cases("validation/oc4_deepcwind/load_cases.csv")
     """
     path, conditions, alerts = Path(path), conditions or Conditions(), list[Alert]()
     rows = table_rows(path)
@@ -193,7 +194,7 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
     hours = sum(case.hours for case in cases)
     if hours > LEAP_YEAR_HOURS:
         text = f"Hours add up to {hours:g}; a year has {LEAP_YEAR_HOURS} at most"
-        contents.problem("states", f"{text}. Divide the hours of a lifetime by its years")
+        contents.problem("cases", f"{text}. Divide the hours of a lifetime by its years")
     contents.raise_problems()
     cases.alerts = tuple(alerts)
     return cases

@@ -130,7 +130,7 @@ _COLUMNS = (
         "Spectrum",
         "spectrum",
         _SPECTRUM,
-        "wave spectrum; deck: the deck's sea; reference: as recorded (NRef)",
+        "wave spectrum; deck: the deck's sea; reference: as recorded (REFERENCES)",
         "jonswap",
     ),
     Value("Hs", "significant_height", number("m", minimum=0), "significant wave height", None),
@@ -224,7 +224,7 @@ _LOAD_CASE = (
     ),
     Value("DLC", "design_case", TEXT, "design load case that the row belongs to", ""),
 )
-LOAD_CASES = FormTable("NStates", "states", "load cases", (*_COLUMNS, *_LOAD_CASE))
+LOAD_CASES = FormTable("NStates", "cases", "LOAD CASES", (*_COLUMNS, *_LOAD_CASE))
 DESIGN_LOAD_CASES = replace(
     LOAD_CASES,
     columns=(
@@ -271,7 +271,9 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
 def _row_sea(row: dict[str, Any], band: tuple[float, float]) -> SeaState:
     spectrum = row["spectrum"]
     if spectrum == FROM_REFERENCE:
-        raise ValueError("the spectrum 'reference' needs time series in table NRef of a study")
+        raise ValueError(
+            "the spectrum 'reference' needs time series in table REFERENCES of a study"
+        )
     if isinstance(spectrum, dict):
         sea = {"kind": "table", **spectrum}
     else:
@@ -317,7 +319,7 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
     """
     band = (contents["noise_low"], contents["noise_high"])
 
-    def state(name, wind_speed, turbulence, line, **more):
+    def load_case(name, wind_speed, turbulence, line, **more):
         seas = _deck_sea(deck, more) if more["spectrum"] == FROM_DECK else [_row_sea(more, band)]
         turbine = more.get("turbine", "operating")
         parked = turbine != "operating" and (
@@ -343,15 +345,15 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
         )
 
     out: dict[str, LoadCase] = {}
-    for row in contents.rows("states", state):
+    for row in contents.rows("cases", load_case):
         marked = row.name.startswith("+") and row.name[1:] in out
         first = out.setdefault(row.name[1:] if marked else row.name, row)
         if any(getattr(first, k) != getattr(row, k) for k in ("operation", "yaw_error", "shear")):
             text = f"two rows are named {row.name!r} but have different winds"
-            contents.problem("states", f"{text}; seas of one load case share its wind", row.line)
+            contents.problem("cases", f"{text}; seas of one load case share its wind", row.line)
         if row.hours not in (0.0, first.hours) or row.safety not in (0.0, 1.0, first.safety):
             text = f"two rows are named {row.name!r} but have different Hours or Safety"
-            contents.problem("states", f"{text}; give each load case its own name", row.line)
+            contents.problem("cases", f"{text}; give each load case its own name", row.line)
         if first is not row:
             lines = first.repeated_lines + (() if marked else (row.line,))
             seas = (*first.more_seas, *row.seas)

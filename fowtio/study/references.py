@@ -61,14 +61,14 @@ class Tolerance:
 
 @dataclass(frozen=True, kw_only=True)
 class Reference(RecordSetup):
-    """Time series, spectra or RAOs that a load case is compared with: a row of table NRef.
+    """Time series, spectra or RAOs that a load case is compared with: a row of table REFERENCES.
 
     The keywords `channels`, `scale`, `density_ratio`, `window`, `zero`, `sensor`, `probe` and
     `sheet` say how the files were recorded, like the columns of that table.
 
     Attributes
     ----------
-    state : str
+    case : str
         Name of the load case.
     discard : float
         Initial transient [s].
@@ -82,7 +82,7 @@ class Reference(RecordSetup):
         Whether the wave spectrum of the load case was estimated from this reference.
     """
 
-    state: str = entry("State", TEXT, "load case to compare with")
+    case: str = entry("Case", TEXT, "load case to compare with")
     files: tuple[Path, ...] = ()
     discard: float = entry(
         "Discard", number("s", minimum=0), "transient to omit at the start of the Window", 0.0
@@ -90,7 +90,7 @@ class Reference(RecordSetup):
     tolerance: float = entry(
         "Tolerance",
         number("%", minimum=0),
-        "allowed error of RAO, mean and σ, plus 5 for the DEL, unless NTol gives others",
+        "allowed error of RAO, mean and σ, plus 5 for the DEL, unless TOLERANCES gives others",
         0.1,
     )
     use: str = entry("Use", _USE, _USE_HELP, VALIDATION)
@@ -113,7 +113,7 @@ class Reference(RecordSetup):
 
 @dataclass(frozen=True, kw_only=True)
 class DecayReference(RecordSetup):
-    """Free decay that the model is compared with: a row of table NDecay."""
+    """Free decay that the model is compared with: a row of table DECAY TESTS."""
 
     channel: str = entry("Channel", TEXT, "channel that decays")
     file: Path = entry("DecayFile", FILE, "time series of the decay")
@@ -121,7 +121,7 @@ class DecayReference(RecordSetup):
     tolerance: float = entry("Tolerance", number("%"), "largest error of the period", 0.05)
     damping_tolerance: float | None = entry(
         "DampingTol", _OR_NONE, "largest error of the damping ratio; -: not evaluated", 0.2
-    )  # 20 % of the damping change a resonant σ by 10 %, the default tolerance of table NRef
+    )  # 20 % of the damping change a resonant σ by 10 %, the default tolerance of table REFERENCES
     use: str = entry("Use", _USE, _USE_HELP, VALIDATION)
     line: int = 0
 
@@ -192,19 +192,12 @@ _CHANNELS = (
     Value("Sign", "sign", number(whole=True), "-1 reverses the channel", 1),
     Value("Factor", "factor", number(), "factor to Unit, or without Unit to SI; -: none", 0.0),
 )
-_STATE = Value("State", "state", TEXT, "load case, or a pattern with *")
+_CASE = Value("Case", "case", TEXT, "load case, or a pattern with *")
 REFERENCE_TABLES = (
-    FormTable(
-        "NRef",
-        "references",
-        "reference time series",
-        (_NAME, _FILES, *_OTHERS, *_RECORDING, *_PROBE),
-    ),
-    FormTable("NTol", "tolerances", "tolerances by channel", (_STATE, *entries(Tolerance))),
-    FormTable(
-        "NDecay", "decays", "free decays in still water", entries(DecayReference) + _RECORDING
-    ),
-    FormTable("NChan", "channels", "names of channels in the reference files", _CHANNELS),
+    FormTable("NRef", "references", "REFERENCES", (_NAME, _FILES, *_OTHERS, *_RECORDING, *_PROBE)),
+    FormTable("NTol", "tolerances", "TOLERANCES", (_CASE, *entries(Tolerance))),
+    FormTable("NDecay", "decays", "DECAY TESTS", entries(DecayReference) + _RECORDING),
+    FormTable("NChan", "channels", "CHANNELS", _CHANNELS),
 )
 
 
@@ -246,19 +239,19 @@ def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[De
             raise ValueError(f"Sign is {row.sign}, expected 1 or -1")
         return row
 
-    def tolerance(state, line, **values):
-        if not any(matches(state, row["state"]) for row in contents["references"]):
+    def tolerance(case, line, **values):
+        if not any(matches(case, row["case"]) for row in contents["references"]):
             raise ValueError("no reference time series of this load case")
-        return state, Tolerance(**values)
+        return case, Tolerance(**values)
 
-    def reference(state, **values):
-        own = tuple(t for pattern, t in tolerances if matches(pattern, state))
-        found = Reference(state=state, tolerances=own, channels=channels, **values)
+    def reference(case, **values):
+        own = tuple(t for pattern, t in tolerances if matches(pattern, case))
+        found = Reference(case=case, tolerances=own, channels=channels, **values)
         if found.wind_fields and len(found.wind_fields) != len(found.files):
             raise ValueError(
                 f"{len(found.wind_fields)} wind fields for {len(found.files)} time series"
             )
-        return _giving_spectrum(found, contents["states"])
+        return _giving_spectrum(found, contents["cases"])
 
     def decay(**values):
         return DecayReference(channels=channels, **values)
@@ -271,7 +264,7 @@ def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[De
 
 def _giving_spectrum(reference: Reference, cases: tuple[dict, ...]) -> Reference:
     """Put the recorded wave spectrum into the row of the load case, if that asks for it."""
-    rows = [r for r in cases if r["name"] == reference.state and r["spectrum"] == FROM_REFERENCE]
+    rows = [r for r in cases if r["name"] == reference.case and r["spectrum"] == FROM_REFERENCE]
     if not rows:
         return reference
     rows[0]["spectrum"] = "still"  # so that an error below is reported only once
@@ -282,7 +275,7 @@ def _giving_spectrum(reference: Reference, cases: tuple[dict, ...]) -> Reference
     if any(len(w) < MIN_SAMPLES or np.ptp(w) == 0 for w in waves):
         raise ValueError(
             f"the spectrum 'reference' needs {MIN_SAMPLES} or more samples of waves after Discard."
-            f" Assign {WAVE} in table NChan to one of {', '.join(each[0].names_in_file[:20])}"
+            f" Assign {WAVE} in table CHANNELS to one of {', '.join(each[0].names_in_file[:20])}"
         )
     rows[0]["spectrum"] = dict(zip(("omega", "spectrum"), wave_spectrum(waves, step), strict=True))
     return replace(reference, gives_spectrum=True)

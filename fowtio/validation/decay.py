@@ -102,14 +102,14 @@ class DecayComparison:
         return period, damping
 
     @property
-    def case(self) -> Case:
+    def evidence(self) -> Case:
         """What the verdict depends on."""
         return Case(self.reference.title, self.use, self.checks, self.findings)
 
     @reported
     def verdict(self) -> str:
         """One of "pass", "fail" and "inconclusive"."""
-        return verdict_of([self.case])
+        return verdict_of([self.evidence])
 
     @reported
     def passed(self) -> bool | None:
@@ -145,14 +145,14 @@ def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayCom
         present = shorten(", ".join(series.names_in_file), 200)
         raise ModelError(
             f"{series.source} has no channel {channel}; it has {present}. Assign one of them in"
-            f' the study:\n1  NChan\nChannel  NameInFile\n{channel}  "NAME"'
+            f' the study:\n--- CHANNELS ---\nChannel  NameInFile\n{channel}  "NAME"'
         )
     motion = series.values[channel]
     natural = 2 * np.pi / point.modes.frequency[point.modes.names.index(dof)]
     try:
         fit = free_decay(series.time, motion, natural)
     except ValueError as error:
-        remedy = "Check Channel, Window and FroudeScale in table NDecay"
+        remedy = "Check Channel, Window and FroudeScale in table DECAY TESTS"
         raise ModelError(f"{series.source}: {error}. {remedy}") from None
     amplitude = np.linspace(0.0, abs(fit.start), AMPLITUDES)
     decay = channel_decay(point, channel, amplitude)

@@ -107,7 +107,7 @@ WindSpeed  LinFiles                                            LinDeck
 def linearised(oc4_folder, tmp_path_factory):
     """The study with OpenFAST's linearisations of the turbine, whose generator turns freely."""
     text = (oc4_folder / "oc4_operating.fowt").read_text()
-    text = text.replace("--- SEA AND WIND", LINEARISATIONS[23:] + "--- SEA AND WIND", 1)
+    text = text.replace("--- LOAD CASES", LINEARISATIONS[23:] + "--- LOAD CASES", 1)
     text = re.sub(r'"(input|linearisation|reference)/', rf'"{oc4_folder.as_posix()}/\1/', text)
     path = tmp_path_factory.mktemp("linearised") / "study.fowt"
     path.write_text(text)
@@ -151,8 +151,8 @@ def test_linearisations_with_a_free_generator_run_with_the_controller(operating,
 def test_still_water_and_steady_wind_cause_no_random_response(oc4_folder):
     """A deck without waves and turbulence has only periodic loads."""
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
-    calm = replace(case.states[0], turbulence=None, sea=SeaState(kind="still"))
-    loads = solve_cases(assemble_study(replace(case, states=(calm,)))).loads
+    calm = replace(case.cases[0], turbulence=None, sea=SeaState(kind="still"))
+    loads = solve_cases(assemble_study(replace(case, cases=(calm,)))).loads
     np.testing.assert_allclose(loads[0].spectra, loads[0].channels.turning, atol=1e-12)
     assert loads[0].statistics.std[loads[0].channels.index("RootMxb1")] > 1e6  # gravity
 

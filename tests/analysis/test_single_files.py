@@ -14,8 +14,10 @@ import pytest
 from fast7_samples import DOF_NAMES, fast7_model, fast7_text
 
 import fowtio
-from fowtio.errors import CaseError, ModelError
+from fowtio.analysis.load_case_points import as_assembly
+from fowtio.errors import CaseError, FormatError, ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.results.checks import assembly_alerts
 from model.conventions import PLATFORM_DOFS
 from model.turbine.structure.matrices import structural_matrices
 from model.turbine.structure.tower import TOWER_MODES
@@ -129,7 +131,7 @@ def test_load_inputs_give_the_geometry_and_mass_of_elastodyn(study, files, deck)
 def test_whole_system_files_without_their_deck_keep_the_damping_positive(study, oc4, tmp_path):
     """The study's deck has drag, which the files lack and which must not be subtracted."""
     (tmp_path / "copy.lin").write_bytes((LIN / "parked/main.1.lin").read_bytes())
-    found = fowtio.build(study(DECK, row(0, tmp_path / "copy.lin"))).points[0].modes
+    found = as_assembly(fowtio.build(study(DECK, row(0, tmp_path / "copy.lin")))).points[0].modes
     assert found.damping_ratio == pytest.approx(oc4.points[0].modes.damping_ratio, abs=1e-4)
 
 
@@ -200,7 +202,7 @@ def test_parked_floater_with_a_turbine_on_dampers_and_another_tower_mode(study, 
 def test_estimated_rotor_damping_keeps_roll_stable_in_high_wind(study):
     files = row(24, "turbine/U24/m.[1-4].lin")
     model = fowtio.build(study(FLOATER, WHOLE, files, cases=["a 24 - 2 8 -"]))
-    assert model.points[0].modes.damping_ratio.min() > 0
+    assert model.modes(24.0).to_pandas().damping_ratio.min() > 0
 
 
 def test_unknown_dampers_are_estimated(study, oc4):
@@ -243,7 +245,7 @@ def test_reference_point_shifts_the_turbine(study):
 @pytest.mark.parametrize(
     ("values", "rows", "message"),
     [
-        ({}, [], "HydroFile.*MooringFile.*PtfmMass.*PtfmCM.*PtfmIner.*NLin is missing"),
+        ({}, [], "HydroFile.*MooringFile.*PtfmMass.*PtfmCM.*PtfmIner.*LINEARISATIONS is missing"),
         (FLOATER | {"PtfmMass": 3.85e6}, [WHOLE], "not that of the study"),  # without ballast
         (FLOATER | {"PtfmMass": 1.34e7}, [WHOLE], "tower-base loads"),
         (FLOATER | {"PtfmCM": "0 0 -13.0"}, [WHOLE], "not that of the study"),
@@ -262,10 +264,14 @@ def test_wrong_or_missing_values_are_named(study, values, rows, message):
         fowtio.analyse(fowtio.build(study(values, *rows)))
 
 
+def alerts_of(model):
+    return assembly_alerts(as_assembly(model))
+
+
 def test_what_the_files_cannot_give_is_reported(study):
     total = {"PtfmMass": 1.4072e7}  # wrongly with the turbine
     model = fowtio.build(study(FLOATER | total, ALONE, cases=["storm 40 B 8 12 parked"]))
-    warnings = {a.code: a.message for a in model.alerts if a.severity == "warning"}
+    warnings = {a.code: a.message for a in alerts_of(model) if a.severity == "warning"}
     assert "no wind loads" in warnings["wind"]
     assert "sinks" in warnings["balance"]
     with pytest.raises(ModelError, match=r"tower\.stiffness_fa cannot be changed"):
@@ -294,8 +300,9 @@ def test_all_structural_modes_about_a_lower_reference_point(study, tmp_path):
     files = row(0, folder / "main.1.lin")
     with pytest.raises(CaseError, match="PtfmRef"):
         fowtio.build(study(FLOATER, files))
-    found = fowtio.build(study(FLOATER | {"PtfmRef": "0 0 -5"}, files)).points[0]
-    expected = replace(fowtio.build(folder / "main.fst"), dofs=found.system.dofs).points[0].modes
+    found = as_assembly(fowtio.build(study(FLOATER | {"PtfmRef": "0 0 -5"}, files))).points[0]
+    of_deck = replace(fowtio.build(folder / "main.fst"), dofs=found.system.dofs)
+    expected = as_assembly(of_deck).points[0].modes
     assert found.modes.frequency == pytest.approx(expected.frequency, rel=0.01)
 
 
@@ -347,8 +354,8 @@ def test_init_finds_the_files_and_marks_the_rest(template, tmp_path, cli):
 @pytest.mark.parametrize(("second", "warned"), [("a", True), ("A", True), ("+a", False)])
 def test_duplicate_load_case_names(study, second, warned):
     model = fowtio.build(study(DECK, cases=["a 0 - 2 8 -", f"{second} 0 - 1 14 -"]))
-    assert any(alert.code == "duplicate_name" for alert in model.alerts) == warned
-    assert sum(len(case.seas) for case in model.states) == 2
+    assert any(alert.code == "duplicate_name" for alert in alerts_of(model)) == warned
+    assert sum(len(case.seas) for case in model.cases) == 2
 
 
 @pytest.mark.parametrize("command", ["openfast", "modes --tower", "linearise"])
@@ -363,10 +370,10 @@ def test_commands_that_need_a_deck_say_so(template, cli, command, tmp_path):
     "command",
     [
         "modes {}",
-        "simulate {} --state operating --duration 200",
+        "simulate {} --case operating --duration 200",
         pytest.param("run {} --explore", marks=pytest.mark.slow),
         f"loads {{}} --cases {OC4 / 'load_cases.csv'} --no-figures",
-        pytest.param("contour sardinia --case {} --no-figures", marks=pytest.mark.slow),
+        pytest.param("contour sardinia --study {} --no-figures", marks=pytest.mark.slow),
     ],
     ids=lambda command: command.split()[0],
 )
@@ -381,7 +388,7 @@ def test_commands_beyond_the_tutorial(template, cli, command, tmp_path, monkeypa
 def test_fmu_in_fmpy(template, cli, tmp_path, oc4_loads):
     """One hour of waves has a sampling error of about 5 % in the standard deviation."""
     path = tmp_path / "oc4.fmu"
-    assert cli("fmu", template, "--state", "storm", "-o", path).code == 0
+    assert cli("fmu", template, "--case", "storm", "-o", path).code == 0
     series = fmpy.simulate_fmu(str(path), stop_time=3600, output_interval=0.5)
     expected = oc4_loads["storm"].statistics
     for output, name in (("Platform.Heave", "PtfmHeave"), ("Tower.TopDeflectionFA", "TTDspFA")):
@@ -395,9 +402,13 @@ def test_regression_files_of_openfast_without_their_deck(study, tmp_path, name):
     """All 22 degrees of freedom, with drag, additional matrices and ballast in members."""
     deck = Path(os.environ["FOWTIO_DECKS"]) / "rtest5" / name / f"{name}.fst"
     (tmp_path / "copy.lin").write_bytes(deck.with_suffix(".1.lin").read_bytes())
-    found = fowtio.build(study({"Deck": deck}, row(0, tmp_path / "copy.lin"))).points[0].modes
+    found = (
+        as_assembly(fowtio.build(study({"Deck": deck}, row(0, tmp_path / "copy.lin"))))
+        .points[0]
+        .modes
+    )
     rigid = fowtio.build(replace(fowtio.load(deck), dofs=PLATFORM_DOFS + TOWER_MODES))
-    assert found.frequency == pytest.approx(rigid.points[0].modes.frequency, rel=0.01)
+    assert found.frequency == pytest.approx(as_assembly(rigid).points[0].modes.frequency, rel=0.01)
     assert found.damping_ratio.min() > -1e-4
 
 
@@ -409,7 +420,7 @@ def test_init_asks_for_a_wind_speed_that_the_files_do_not_state(tmp_path, cli):
     text = path.read_text()
     assert re.search(r"UNKNOWN +rated.lin", text)
     assert {"WtrDpth", "HydroVolume"} <= set(re.findall(r'"DEFAULT" +(\w+)', text))
-    assert cli("check", path).err.count("WindSpeed is 'UNKNOWN'") == 2  # in NLin and NStates
+    assert cli("check", path).err.count("WindSpeed is 'UNKNOWN'") == 2  # in both tables
 
 
 def test_tower_and_blade_files_are_found_beside_an_edfile_but_not_in_a_deck(study, tmp_path):
@@ -419,5 +430,5 @@ def test_tower_and_blade_files_are_found_beside_an_edfile_but_not_in_a_deck(stud
     model = fowtio.build(study(FLOATER | {"EDFile": path}))
     assert sum("beside this one" in str(note) for note in model.source.notes) == 2
     assert {"elastodyn_blade", "elastodyn_tower"} <= {e.module for e in model.source.inputs}
-    with pytest.raises(fowtio.FormatError, match="an existing file for TwrFile"):
+    with pytest.raises(FormatError, match="an existing file for TwrFile"):
         fowtio.read_deck(folder / "oc4.fst")

@@ -15,8 +15,9 @@ pytestmark = pytest.mark.extended
 
 def add_column(study, name, unit, value):
     lines = study.read_text().split("\n")
-    at = next(k for k, line in enumerate(lines) if "NStates" in line)
-    for k, cell in enumerate([name, unit, *[value] * int(lines[at].split()[0])], at + 1):
+    start = next(k for k, line in enumerate(lines) if line.startswith("Name "))  # of the load cases
+    end = next(k for k in range(start, len(lines)) if lines[k].startswith("---"))
+    for k, cell in enumerate([name, unit, *[value] * (end - start - 2)], start):
         lines[k] += f"  {cell}"
     study.write_text("\n".join(lines))
 
@@ -35,7 +36,7 @@ def test_shear_is_reported(cli, trial, oc4_folder, tmp_path, command):
 def test_validate_warns_about_the_compared_load_cases(oc4, oc4_validation, capsys, compared):
     states = [replace(s, yaw_error=0.3) if s.wind_speed else s for s in oc4.cases]
     model = oc4.with_cases(states)
-    study = StudyValidation(assembly=model, comparisons=(replace(oc4_validation, state=compared),))
+    study = StudyValidation(assembly=model, comparisons=(replace(oc4_validation, case=compared),))
     print_document(validation_document(study))
     for text in (capsys.readouterr().out, str(plain(validation_document(study))["alerts"])):
         assert ("yaw error" in text) == (compared == "operating")

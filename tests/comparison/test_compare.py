@@ -12,7 +12,7 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.formats.raft import read_raft_spectra
 from fowtio.formats.results import write_netcdf
 from fowtio.formats.series.table import write_series_csv
-from fowtio.results.dataset import attributes, variables
+from fowtio.results.dataset import study_dataset
 from fowtio.validation.compare.report import case_table, period_table
 
 OMEGA = np.arange(0.3, 1.5, 0.01)
@@ -25,14 +25,10 @@ def folder(oc4, oc4_loads, tmp_path_factory):
     """
     path = tmp_path_factory.mktemp("compare")
     loads = [oc4_loads["white_noise"], oc4_loads["storm"]]
-    found = variables(oc4, loads)
-    write_netcdf(path / "old.nc", found, attributes(oc4, loads))
+    data = study_dataset(oc4, loads, ())
+    write_netcdf(path / "old.nc", data)
     (path / "new").mkdir()
-    changed = {
-        name: found[name]._replace(values=1.1 * np.array(found[name].values))
-        for name in ("std", "extreme")
-    }
-    write_netcdf(path / "new" / "results.nc", found | changed, attributes(oc4, loads))
+    write_netcdf(path / "new" / "results.nc", data.assign(1.1 * data[["std", "expected_maximum"]]))
     write_series_csv(oc4_loads["storm"].time_series(duration=3600.0, seed=3), path / "record.csv")
     rows = [f"{w:.5f}\t1.00000\t4.00000\t9.00000" for w in OMEGA]
     heading = (
@@ -45,19 +41,19 @@ def folder(oc4, oc4_loads, tmp_path_factory):
 def test_results_with_common_states(folder):
     found = fowtio.compare([folder / "old.nc", folder / "new"])
     assert found.labels == ("old", "new")
-    assert [state.name for state in found.states] == ["white_noise", "storm"]
+    assert [state.name for state in found.cases] == ["white_noise", "storm"]
     assert not found.alerts
     periods = period_table(found)
     assert set(periods.column("Diff.")) == {0.0}
-    table = case_table(found, found.states[1], ["PtfmPitch", "TwrBsMyt"], ["std"])
+    table = case_table(found, found.cases[1], ["PtfmPitch", "TwrBsMyt"], ["std"])
     np.testing.assert_allclose(table.column("Diff."), 10.0)
 
 
 def test_a_record_finds_its_state(folder, oc4_loads):
     found = fowtio.compare([folder / "record.csv", folder / "old.nc"], discard=0.0)
-    (state,) = found.states
+    (state,) = found.cases
     record, model = state.sides
-    assert model.state == "storm"
+    assert model.case == "storm"
     assert not found.alerts
     # one hour of a storm: 300 waves give standard deviations within some per cent
     assert record.value("PtfmHeave", "std") == pytest.approx(
@@ -76,8 +72,8 @@ def test_spectra_of_raft(folder):
     """Constant spectra: the variance is their height times the band."""
     content = read_raft_spectra(folder / "raft.txt")
     assert content.names == ("PtfmSurge", "PtfmPitch")
-    found = fowtio.compare([folder / "old.nc", folder / "raft.txt"], state="storm")
-    side = found.states[0].sides[1]
+    found = fowtio.compare([folder / "old.nc", folder / "raft.txt"], case="storm")
+    side = found.cases[0].sides[1]
     band = OMEGA[-1] - OMEGA[0]
     assert side.value("PtfmSurge", "std") == pytest.approx(2 * band**0.5)
     assert side.value("PtfmPitch", "std") == pytest.approx(np.radians(3) * band**0.5)
@@ -100,8 +96,7 @@ def test_command_writes_report_and_json(cli, folder, tmp_path):
     assert pitch["new"]["std"] == pytest.approx(1.1 * pitch["old"]["std"])
     assert {p.name for p in (tmp_path / "out").iterdir()} == {"comparison.html", "comparison.xlsx"}
     assert (
-        "no load case 'calm'; there are white_noise, storm"
-        in cli(*arguments, "--state", "calm").err
+        "no load case 'calm'; there are white_noise, storm" in cli(*arguments, "--case", "calm").err
     )
 
 
@@ -114,9 +109,9 @@ def test_other_files_are_refused(cli, folder, oc4_folder):
 def test_the_report_has_the_alerts_of_a_model_and_the_options(folder, oc4, oc4_loads, cli):
     loads = [oc4_loads["storm"]]
     alert = Alert(severity=WARNING, code="not_modelled", message="Not modelled: TeetMod.")
-    write_netcdf(folder / "teeter.nc", variables(oc4, loads), attributes(oc4, loads, [alert]))
+    write_netcdf(folder / "teeter.nc", study_dataset(oc4, loads, [alert]))
     files = folder / "old.nc", folder / "teeter.nc"
-    assert cli("compare", *files, "--state", "storm", "-o", folder / "out").code == 0
+    assert cli("compare", *files, "--case", "storm", "-o", folder / "out").code == 0
     page = (folder / "out" / "comparison.html").read_text(encoding="utf-8")
     assert "<h3>teeter</h3><ul><li>warning: Not modelled: TeetMod.</li>" in page
-    assert "fowtio compare old.nc teeter.nc --state=storm<" in page
+    assert "fowtio compare old.nc teeter.nc --case=storm<" in page

@@ -81,7 +81,7 @@ def write_semi(semi, folder, hydro, wind_speeds=(11.4, 25.0)):
     sea = {"spectrum": "jonswap", "significant_height": 4.0, "peak_period": 9.0}
     cases = [{"name": f"U{u:g}", "wind_speed": u, "turbulence": "B", **sea} for u in wind_speeds]
     model = model_of(semi, hydro, tabulated_turbine(STANDARD_GRAVITY))
-    values = {"turbine": turbine_folder() / MATRICES, "dofs": "7", "states": cases}
+    values = {"turbine": turbine_folder() / MATRICES, "dofs": "7", "cases": cases}
     study = folder / "semi.fowt"
     write_study(model, semi.hull, "dtu10mw", study, title="a test", hull_text="", values=values)
     return study
@@ -182,7 +182,7 @@ def test_a_written_study_runs_in_wind(tmp_path, database, speed):
     hydro = semi_hydro(semi, database=database)
     study = write_semi(semi, tmp_path / "study", hydro)
     case = fowtio.load(study)
-    assert {s.wind_speed for s in case.states} == {0.0, 11.4, 25.0}
+    assert {s.wind_speed for s in case.cases} == {0.0, 11.4, 25.0}
     point = assemble_study(case, speeds=[speed]).at(speed)
     assert np.array_equal(point.turbine.damping, ten_megawatt(speed).damping)
     mean = equilibrium(semi_system(semi, speed, hydro=hydro))

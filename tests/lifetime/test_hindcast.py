@@ -19,6 +19,7 @@ from fowtio.lifetime.hindcast import results
 from fowtio.lifetime.hindcast.extremes import Tails, contour_cases
 from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.results.checks import table_alerts
+from fowtio.study.load_case_table import Conditions, read_load_cases
 
 pytestmark = pytest.mark.extended
 
@@ -29,7 +30,7 @@ def record(rows):
     height = (0.5 + 0.01 * wind**2) * rng.lognormal(0, 0.3, rows)
     return Hindcast(
         path=Path("record.csv"),
-        conditions=fowtio.Conditions(),
+        conditions=Conditions(),
         time=np.datetime64("2020-01-01T00") + np.arange(rows),
         years=rows / 8766,
         hours=np.ones(rows),
@@ -67,7 +68,7 @@ def test_the_contour_lies_beyond_a_short_record():
 def test_equal_rows_do_damage_in_proportion_to_their_hours(oc4):
     rows = {name: np.full((2, 1), value) for name, value in (("height", 2.0), ("period", 9.0))}
     hindcast = replace(record(2), wind_speed=np.zeros(2), hours=np.array([1.0, 3.0]), **rows)
-    found = fowtio.fatigue_study(oc4, states=hindcast).hindcast
+    found = fowtio.fatigue_study(oc4, cases=hindcast).hindcast
     assert len(found.damage) == 4
     for fractions in found.damage.values():
         assert fractions == pytest.approx([0.25, 0.75], rel=1e-3)
@@ -144,7 +145,7 @@ def test_the_handed_over_study_gives_the_lifetime_dels_and_the_input_of_openfast
     evaluated, tmp_path
 ):
     study = evaluated["handover"]["study"]
-    cases = fowtio.load(study).states
+    cases = fowtio.load(study).cases
     assert len(cases) <= 6
     assert "2021-11-12T0000" in [case.name for case in cases if case.safety]
     again = invoke("loads", study, "--no-figures", "-o", tmp_path / "loads")["design"]
@@ -182,7 +183,7 @@ def test_a_row_without_current_keeps_it_in_the_hand_over_and_in_openfast(oc4, tm
 @pytest.mark.parametrize(("cell", "warned"), [("0", True), ("still", False)])
 def test_a_zero_among_currents_is_that_of_the_deck_with_a_warning(oc4, tmp_path, cell, warned):
     (tmp_path / "cases.csv").write_text(f"U,Hs,Tp,Current\n0,2,9,{cell}\n0,2,9,0.5\n")
-    cases = fowtio.read_load_cases(tmp_path / "cases.csv")
+    cases = read_load_cases(tmp_path / "cases.csv")
     model = replace(oc4.model, current=fowtio.Current(sub_surface=1.0))
     assert ("current" in [alert.code for alert in table_alerts(model, cases)]) == warned
     assert "current" not in [alert.code for alert in table_alerts(oc4.model, cases)]
@@ -193,5 +194,5 @@ def test_the_hand_over_says_if_the_deck_cannot_be_run_in_wind(oc4, wind_speed, c
     source = oc4.model.source
     model = replace(oc4.model, source=replace(source, deck=replace(source.deck, blades=None)))
     cases = [replace(oc4.named_case("operating"), wind_speed=wind_speed)]
-    selected = handover.hand_over(fowtio.fatigue_study(model, states=cases))
+    selected = handover.hand_over(fowtio.fatigue_study(model, cases=cases))
     assert sum("AeroDyn" in text for text in selected.obstacles) == count

@@ -25,6 +25,7 @@ from fowtio.lifetime.fatigue.tables import design_table
 from fowtio.lifetime.interpolation.results import Interpolation
 from fowtio.lifetime.load_cases import conditions_label, dominant_sea, total_height
 from fowtio.lifetime.load_table import Failure, load_table
+from fowtio.lifetime.moorings.settings import LineSpecification
 from fowtio.report.folder import write_document
 from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain
@@ -56,7 +57,7 @@ def table(tmp_path_factory):
 def study(oc4_folder, table):
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     case = replace(case, settings=fowtio.Settings(realisations=16))
-    return fatigue_study(case, states=read_load_cases(table))
+    return fatigue_study(case, cases=read_load_cases(table))
 
 
 @pytest.fixture(scope="module")
@@ -122,8 +123,8 @@ def test_every_channel_has_a_label_and_is_in_the_manual(study):
 def test_dirlik_in_the_settings_applies_to_dels_and_damage(linear, study):
     states = [replace(study.loads.cases[0], hours=8760)]
     dirlik = replace(linear, settings=replace(linear.settings, del_method="dirlik"))
-    found = fatigue_study(dirlik, states=states)
-    counted = fatigue_study(linear, states=states, settings=FatigueSettings(method="dirlik"))
+    found = fatigue_study(dirlik, cases=states)
+    counted = fatigue_study(linear, cases=states, settings=FatigueSettings(method="dirlik"))
     assert found.settings.method == "dirlik"
     assert found.tower.total == pytest.approx(counted.tower.total)
     k, other = found.design.channels.index("TwrBsMyt"), counted.loads.statistics
@@ -230,7 +231,7 @@ def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(linear, study):
     diameter, rows = study.strengths[0].diameter, []
     for size in (diameter, 2 * diameter):
         given = FatigueSettings(mooring="studless_chain", mooring_diameter=size)
-        found = fatigue_study(linear, states=study.loads.cases[:2], settings=given)
+        found = fatigue_study(linear, cases=study.loads.cases[:2], settings=given)
         rows.append(found.criteria["Line fatigue life"])
     assert [row.doubt for row in rows] == ["", ""]
     # stress over the area, slope 3 of chains
@@ -241,13 +242,13 @@ def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(linear, study):
 
 def test_the_design_passes_only_if_every_criterion_is_judged_and_met(linear, study):
     """The limits of the study apply unless the settings have their own."""
-    chain = fowtio.LineSpecification(
+    chain = LineSpecification(
         lines=("1", "2", "3"), component="studless_chain", diameter=0.2, breaking_load=3e7
     )
     limits = DesignLimits(offset_limit=30.0, heel_limit=1e-3, acceleration_limit=5.0)
     settings = FatigueSettings(years=0.1, line_strength=(chain,), heel_limit=0.2, air_gap_limit=1.0)
     found = fatigue_study(
-        replace(linear, limits=limits), states=study.loads.cases, settings=settings
+        replace(linear, limits=limits), cases=study.loads.cases, settings=settings
     )
     assert [row.result for row in found.criteria.values()] == 7 * ["passed"]
     assert found.verdict.result == "passed"
@@ -323,7 +324,7 @@ def test_unconservative_settings_are_named(oc4_folder, study):
     year = study.loads.cases[:2]
     found = fatigue_study(
         replace(case, dofs=case.dofs[:6]),
-        states=[*year, replace(year[1], name="blank", hours=0)],
+        cases=[*year, replace(year[1], name="blank", hours=0)],
         settings=FatigueSettings(concentration=0.5),
     )
     text = " ".join(

@@ -9,12 +9,12 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio import FatigueSettings, LineSpecification, LoadCase, SeaState
+from fowtio import FatigueSettings, LoadCase, SeaState
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.basis import extremes_doubt
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.moorings.broken import broken_lines
-from fowtio.lifetime.moorings.settings import read_line_strength
+from fowtio.lifetime.moorings.settings import LineSpecification, read_line_strength
 from fowtio.lifetime.moorings.strength import line_strengths
 from model.loads.fatigue import SECONDS_PER_YEAR
 from model.mooring.network import subsystem
@@ -34,7 +34,7 @@ def model(oc4_folder):
 
 @pytest.fixture(scope="module")
 def study(model):
-    return fowtio.fatigue_study(model, states=[SEVERE])
+    return fowtio.fatigue_study(model, cases=[SEVERE])
 
 
 @pytest.fixture(scope="module")
@@ -46,7 +46,7 @@ def taut():
 def taut_study(taut):
     curve = LineSpecification(lines=("5",), breaking_load=8e6, slope=4.0, constant=1000.0)
     return fowtio.fatigue_study(
-        taut, states=[WAVES], settings=FatigueSettings(line_strength=(curve,))
+        taut, cases=[WAVES], settings=FatigueSettings(line_strength=(curve,))
     )
 
 
@@ -62,7 +62,7 @@ def test_utilisation_and_verdict_follow_from_the_factors_and_the_mbl(model, stud
         settings = FatigueSettings(
             line_strength=(given,), uls_factors=(1.2, 2.0), capacity_factor=0.9
         )
-        own = fowtio.fatigue_study(model, states=[SEVERE], settings=settings)
+        own = fowtio.fatigue_study(model, cases=[SEVERE], settings=settings)
         row = own.criteria["Line tension"]
         assert own.moorings.intact[1].utilisation == pytest.approx(1 / factor)
         assert (row.result, row.where, row.doubt) == (result, "line 2", "")
@@ -91,7 +91,7 @@ def test_one_assumed_strength_prevents_a_pass(model, study):
 
 
 def test_turbulence_as_a_fraction_allows_no_pass(model):
-    misread = fowtio.fatigue_study(model, states=[replace(SEVERE, turbulence=0.0014, hours=0.0)])
+    misread = fowtio.fatigue_study(model, cases=[replace(SEVERE, turbulence=0.0014, hours=0.0)])
     assert misread.criteria["Line tension"].doubt == "no turbulence"
 
 
@@ -135,7 +135,7 @@ def test_taut_legs_lift_their_anchors_along_their_chord(taut_study):
 def test_a_slack_rope_on_the_seabed_fails(taut):
     slack = taut.scaled("mooring.length", np.tile([1.0, 1.06, 1.0], 3))
     slack = replace(slack, mooring=replace(slack.mooring, dynamics=None))
-    found = fowtio.fatigue_study(slack, states=[replace(WAVES, hours=0.0)])
+    found = fowtio.fatigue_study(slack, cases=[replace(WAVES, hours=0.0)])
     row = found.criteria["Rope length on the seabed"]
     assert (row.result, row.value > 0, found.verdict.result) == ("failed", True, "failed")
 
@@ -159,7 +159,7 @@ def test_damage_is_continuous_along_a_leg(taut_study):
 
 def test_a_rope_without_a_curve_has_no_fatigue_verdict(model):
     year = [replace(SEVERE, name=f"u{u}", wind_speed=u, hours=4380) for u in (8.0, 11.0)]
-    found = fowtio.fatigue_study(model, states=year, settings=FatigueSettings(mooring="nylon"))
+    found = fowtio.fatigue_study(model, cases=year, settings=FatigueSettings(mooring="nylon"))
     row = found.criteria["Line fatigue life"]
     assert (row.value, row.result, row.doubt) == (None, "attention", "no fatigue curve")
 

@@ -107,7 +107,7 @@ def compare_drag_models(
     ModelError, FormatError
         As `fowtio.validation.comparison.validate`.
     """
-    cases = [assembly.named_case(reference.state)]
+    cases = [assembly.named_case(reference.case)]
     comparisons = {}
     for drag in DRAG_MODELS:
         log.info(f"drag model {drag}")
@@ -115,7 +115,7 @@ def compare_drag_models(
         changed = assemble_model(model, cases, assembly.settings)
         comparison = validate(changed, reference, quadratic_drag=False)
         if not isinstance(comparison, SpectralValidation) or comparison.replay.rao is None:
-            raise ModelError(f"the records of load case {reference.state!r} give no RAOs")
+            raise ModelError(f"the records of load case {reference.case!r} give no RAOs")
         comparisons[drag] = comparison
     return tuple(
         DragComparison(
@@ -158,7 +158,7 @@ def compare_tower_loads(
     names = [c.name for c in comparison.channels]
     if not isinstance(comparison, SpectralValidation) or "TTDspFA" not in names:
         return ()
-    system = assembly.point_of(assembly.named_case(comparison.state)).system
+    system = assembly.point_of(assembly.named_case(comparison.case)).system
     mode = system.dofs.index("tower_fa1")
     stiffness = system.stiffness[mode, mode]
     length = assembly.model.tower.length
@@ -177,7 +177,7 @@ def compare_tower_loads(
                 continue
             rows.append(
                 TowerComparison(
-                    load_case=comparison.state,
+                    load_case=comparison.case,
                     channel=name,
                     band=band,
                     full=_band_error(full, reference, frequency, band),

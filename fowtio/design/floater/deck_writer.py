@@ -66,19 +66,19 @@ def write_study(
     hull_text : str
         Is written beside the study as "hull.toml".
     values : mapping
-        Of the study file, by key. A load case in white noise is added to its "states".
+        Of the study file, by key. A load case in white noise is added to its "cases".
     """
     title = f"{TURBINES[turbine][1]} on {title}"
     deck = Path("input", f"{path.stem}.fst")
     write_deck(model, hull, turbine, inside(path.parent, "input") / deck.name, title)
-    cases = values["states"]
+    cases = values["cases"]
     if all(row["name"] != WHITE_NOISE["name"] for row in cases):
         cases = [WHITE_NOISE, *cases]
     contents = {
         "deck": deck,
         "low_frequency_excitation": model.options.low_frequency_excitation,
         **values,
-        "states": cases,
+        "cases": cases,
     }
     # The deck has cylinders in place of rectangular members, so the drawings need the hull file.
     if hull.family == "barge" or any(member.sides for member in hull.members):

@@ -226,7 +226,7 @@ def new_study(
             temporary / new.study.name,
             title=new.hull.title + ("" if coefficients == "bem" else f", {APPROXIMATE}"),
             hull_text=new.hull.path.read_text(encoding="utf-8"),
-            values={"states": cases},
+            values={"cases": cases},
         )
     return new
 

@@ -110,7 +110,7 @@ class DesignModel(ABC):
                 self.settings,
                 fatigue_settings(study),
             ),
-            [replace(case, line=0) for case in study.cases.values()],
+            [replace(case, line=0) for case in study.named_cases.values()],
             replace(study.cost, path=Path(), title="", designs=()),
             (self.names, study.cost_case, study.reference),
         )
@@ -198,7 +198,7 @@ class DesignModel(ABC):
     @cached_property
     def _headings(self) -> np.ndarray:
         """The wave headings of all load cases [rad], so that none is interpolated."""
-        headings = np.concatenate([wave_headings(case.seas) for case in self.study.states])
+        headings = np.concatenate([wave_headings(case.seas) for case in self.study.cases])
         return np.radians(
             np.union1d(np.angle(np.exp(1j * headings), deg=True).round(3), [-180, 180])
         )
@@ -214,11 +214,11 @@ class DesignModel(ABC):
 
     def _study_values(self, folder: Path) -> dict[str, Any]:
         """Return the values of an exported study file, and write the files that they name."""
-        cases = list(self.study.cases.values())
+        cases = list(self.study.named_cases.values())
         values = {
             **self._chosen_options,
             **{value.key: getattr(self.settings, value.key) for value in SEARCH_SETTINGS},
-            "states": _rows(cases, folder),
+            "cases": _rows(cases, folder),
         }
         if bands := [sea.band for case in cases for sea in case.seas if sea.band is not None]:
             values["noise_low"], values["noise_high"] = bands[0]

@@ -54,7 +54,7 @@ class HullFileDesigns(DesignModel):
         study = Study(
             path=self.study.path,
             title=self.study.title,
-            states=self.study.states,
+            cases=self.study.cases,
             settings=self.settings,
         )
         members = morison_members(drag_cylinders(design.floater.hull))

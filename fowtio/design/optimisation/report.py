@@ -89,7 +89,7 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
         for alert in all_alerts(design.model, design.analyse(cases)):
             remedy = alert.remedy
             if "FreqFile" in remedy and design.settings.frequencies:
-                remedy = "If these channels matter, extend or refine the bands of NFrequencies."
+                remedy = "If these channels matter, extend or refine the bands of FREQUENCIES."
             if alert.severity != INFO:
                 alerts.append(
                     replace(alert, message=f"Stage {name!r}: {alert.message}", remedy=remedy)

@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.formats.openfast.edit import relative_path
-from fowtio.formats.openfast.input import TOKEN, unquote
+from fowtio.formats.openfast.input import TOKEN, is_rule, unquote
 from fowtio.formats.text import read_lines
-from fowtio.study.forms.form import Contents, Form, FormTable, Value, scan
+from fowtio.study.forms.form import Contents, Form, FormTable, Value, scan, split_table
 
 
 def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
@@ -30,13 +30,15 @@ def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
     lines = [_rule(form.title), title]
     for section, items in form.sections.items():
         chosen = [item for item in items if item.key in values]
-        lines += [_rule(section)] if chosen else []
+        if chosen and isinstance(chosen[0], Value):
+            lines.append(_rule(section))
         for item in chosen:
             if isinstance(item, FormTable):
-                lines += _table(item, values[item.key])
+                lines += [_rule(item.title), *_table(item, values[item.key])]
             else:
                 text = _written(item, values[item.key], "DEFAULT", quote=True)
-                lines.append(_line(text, item.name, item.help, item.kind.unit))
+                unit = f" ({item.kind.unit})" if item.kind.unit else ""
+                lines.append(f"{text:<12} {item.name:<14} - {item.help}{unit}")
     return "\n".join([*lines, f"END of {form.what}", ""])
 
 
@@ -77,29 +79,37 @@ class EditedFile:
 
     def remove_table(self, table: FormTable) -> None:
         """Leave a table out of the text, if the file has it."""
-        if found := self._given.get(table.name.lower()):
-            _, heading, rows = self._table(table.name.lower())
-            self._removed |= {found[0], *heading, *(line for line, _ in rows)}
+        self._removed.update(self._span(table))
 
     def with_table(self, table: FormTable, rows: Sequence[Mapping], comments: Sequence[str]) -> str:
         """Return the text with a table replaced, or added below the title."""
-        count, *body = _table(table, rows)
-        new, start, end = [count, *(f"! {text}" for text in comments), *body], 2, 2
-        if found := self._given.get(table.name.lower()):
-            _, heading, old = self._table(table.name.lower())
-            start, end = found[0] - 1, max([found[0], *heading, *(line for line, _ in old)])
+        new = [_rule(table.title), *(f"! {text}" for text in comments), *_table(table, rows)]
+        start = end = 2
+        if span := self._span(table):
+            start = span[0] - 1
+            end = span[-1]
         else:
-            new = [_rule(table.help.upper()), *new, "-" * 80]
+            new.append("-" * 80)
         kept = [(k, text) for k, text in enumerate(self._lines, 1) if k not in self._removed]
         before, after = [t for k, t in kept if k <= start], [t for k, t in kept if k > end]
         return "\n".join([*before, *new, *after, ""])
 
-    def _table(self, name: str) -> tuple[list[str], list[int], list[tuple[int, list[str]]]]:
+    def _span(self, table: FormTable) -> range:
+        """Line numbers of a table with its title and comments; empty if the file lacks it."""
+        if table.name.lower() not in self._given:
+            return range(0)
+        first, (_, lines) = self._given[table.name.lower()]
+        last = lines[-1][0] if lines else first
+        while first > 3 and is_rule(self._lines[first - 2]):
+            first -= 1
+        return range(first, last + 1)
+
+    def _table(self, name: str) -> tuple[list[str], list[int], Sequence[tuple[int, list[str]]]]:
         """Column names, the lines of names and units, and line and cells of each row."""
-        count, lines = self._given.get(name, (0, ("0", [])))[1]
-        first = 1 + (len(lines) > 1 and lines[1][1][0].startswith("("))
-        header = [cell.lower() for _, cells in lines[:1] for cell in cells]
-        return header, [line for line, _ in lines[:first]], lines[first:][: int(float(count))]
+        _, (_, lines) = self._given.get(name, (0, (None, [])))
+        heading, rows = split_table(lines)
+        header = [cell.lower() for _, cells in heading[:1] for cell in cells]
+        return header, [line for line, _ in heading], rows
 
     def _set(self, line: int, index: int, text: str) -> None:
         old = self._lines[line - 1]
@@ -111,10 +121,6 @@ def _rule(text: str) -> str:
     return f"------- {text} ".ljust(80, "-")
 
 
-def _line(text: str, name: str, words: str, unit: str = "") -> str:
-    return f"{text:<12} {name:<14} - {words}" + (f" ({unit})" if unit else "")
-
-
 def _written(item: Value, value: Any, blank: str, *, quote: bool) -> str:
     """Text of a value, in quotation marks where they are needed."""
     text = blank if value is None else item.kind.write(value)
@@ -123,12 +129,9 @@ def _written(item: Value, value: Any, blank: str, *, quote: bool) -> str:
 
 
 def _table(table: FormTable, rows: Sequence[Mapping[str, Any]]) -> list[str]:
-    """Lines of a table: number of rows, names and units of the columns, aligned rows."""
+    """Lines of a table: names and units of the columns, aligned rows."""
     columns = [c for c in table.columns if any(c.key in row for row in rows) or not rows]
     cells = [[c.name for c in columns], [f"({c.kind.unit or '-'})" for c in columns]]
     cells += [[_written(c, row.get(c.key), "-", quote=False) for c in columns] for row in rows]
     widths = [max(len(row[k]) for row in cells) + 2 for k in range(len(columns))]
-    return [
-        _line(str(len(rows)), table.name, f"rows of the table of {table.help}"),
-        *("".join(c.ljust(w) for c, w in zip(row, widths, strict=True)).rstrip() for row in cells),
-    ]
+    return ["".join(map(str.ljust, row, widths)).rstrip() for row in cells]
