@@ -126,6 +126,11 @@ def test_the_index_links_to_every_page():
     assert set(PAGES) - set(linked) == {"index"}
 
 
+def test_every_tutorial_and_guide_shows_its_result():
+    for name in {*TUTORIALS, *(path.stem for path in (ROOT / "docs/how-to").glob("*.md"))}:
+        assert f"](../figures/guides/{name}.png)" in PAGES[name].read_text(encoding="utf-8")
+
+
 def test_no_text_installs_fowtio_by_name():
     """fowtio is not on PyPI, so that command would install someone else's package."""
     by_name = re.compile(r"""fowtio\[|(pip[3x]?|conda|uv) (install|add)( +-\S+)*[ "'\\]+fowtio\b""")

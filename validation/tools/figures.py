@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import contextlib
 import re
-import shlex
 import subprocess
 import sys
 from pathlib import Path
@@ -22,6 +21,7 @@ import pandas as pd
 from PIL import Image
 
 import fowtio
+from fowtio.atomic import atomic_file, write_file
 from model.environment.metocean.joint_distribution import sample
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -72,7 +72,7 @@ OF_COMMANDS = {
         ["modes validation/scorecard/semi_15mw/main.fst --wind-speeds 0,4:24:2"],
         "campbell.png",
     ),
-    "explore": (["run my_study/oc4_parked.fowt --explore"], "explorer.html"),
+    "explore": (["run my_study/oc4.fowt --explore"], "explorer.html"),
     "farms": (["run validation/shared_mooring/pair.fowt"], "plan_*.png"),
     "optimisation": (["optimise tuscany"], "hulls.png"),
     "fmu": (["fmu my_study/oc4.fowt -o oc4.fmu", "simulate oc4.fmu --duration 900"], "series.png"),
@@ -84,7 +84,7 @@ OF_COMMANDS = {
         ],
         "series.png",
     ),
-    "validate": (["validate my_study/oc4.fowt"], "validation_white*rao*.png"),
+    "validate": (["validate my_study/oc4.fowt"], "validation_white_noise_motions.png"),
     "openfast": ([f"validate {_OC4}/oc4_records.fowt"], "validation_op18*histor*.png"),
     "reference_data": (
         [f"compare {_OC4}/oc4.fowt {_OC4}/reference/wn7_s1.outb --case white_noise"],
@@ -101,10 +101,9 @@ def draw(page: str) -> None:
     blocks = _BLOCK.findall(source.read_text(encoding="utf-8"))
     with TemporaryDirectory() as folder, contextlib.chdir(folder):
         fowtio.start_study("my_study")
-        Path("validation").symlink_to(ROOT / "validation")
         for _, title, text in blocks:
             if title and not Path(title).exists():
-                Path(title).write_text(text, encoding="utf-8")
+                write_file(Path(title), text)
         _write_hindcast("hindcast.csv")
         if page in OF_PYTHON:
             exec("\n".join(text for kind, _, text in blocks if kind == "python"), {})
@@ -122,14 +121,17 @@ def _write_hindcast(name: str) -> None:
     """Write a year of random, independent hours of a bundled site."""
     hours = sample(fowtio.load_site("sardinia").model, 8766, np.random.default_rng(3))
     time = pd.date_range("2001-01-01", periods=len(hours), freq="h", name="time")
-    pd.DataFrame(hours, time, ["wind speed (m/s)", "Hs (m)", "Tp (s)"]).clip(0.001).to_csv(name)
+    record = pd.DataFrame(hours, time, ["wind speed (m/s)", "Hs (m)", "Tp (s)"]).clip(0.001)
+    with atomic_file(Path(name)) as temporary:
+        record.to_csv(temporary)
 
 
 def _of_commands(commands: list[str], pattern: str) -> Path:
     has_report = not re.search("^simulate|--explore", commands[-1])
     options = "-o out --images" if has_report else "-o out"
     for command in [*commands[:-1], f"{commands[-1]} {options}"]:
-        done = subprocess.run([sys.executable, "-m", "fowtio", *shlex.split(command)])
+        words = [str(ROOT / w) if w.startswith("validation/") else w for w in command.split()]
+        done = subprocess.run([sys.executable, "-m", "fowtio", *words])
         if done.returncode not in (0, 3):  # a check that is not met has a figure too
             sys.exit(f"fowtio {command} failed")
     result = min(Path("out").rglob(pattern))

@@ -18,6 +18,8 @@ from typing import Any
 
 import matplotlib.pyplot as plt
 
+from fowtio.atomic import write_file
+
 FOLDER = Path(__file__).resolve().parents[2] / "docs/tutorials/notebooks"
 
 
@@ -52,7 +54,7 @@ def _outputs(source: str, names: dict[str, Any]) -> Iterator[dict[str, Any]]:
 
 def _representation(value: Any) -> dict[str, str]:
     if hasattr(value, "savefig"):
-        value.savefig(image := io.BytesIO(), format="png", dpi=96)
+        value.canvas.print_figure(image := io.BytesIO(), format="png", dpi=96)
         return {"image/png": base64.b64encode(image.getvalue()).decode()}
     if hasattr(value, "_repr_html_"):
         return {"text/html": value._repr_html_()}
@@ -60,6 +62,6 @@ def _representation(value: Any) -> dict[str, str]:
 
 
 if __name__ == "__main__":
-    for file in map(Path, sys.argv[1:] or sorted(FOLDER.glob("*.ipynb"))):
+    for file in [Path(name) for name in sys.argv[1:]] or sorted(FOLDER.glob("*.ipynb")):
         text = json.dumps(executed(file), indent=1, ensure_ascii=False)
-        file.write_text(f"{text}\n", encoding="utf-8")
+        write_file(file, f"{text}\n")

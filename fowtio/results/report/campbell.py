@@ -254,7 +254,7 @@ def _plots(xs: dict[Campbell, np.ndarray], styles: dict[str, int], x: Axis) -> l
     rows = [first.names.index(name) for name in styles if name in first.names]
     crossings = rotor_crossings(first, xs[first], rows, orders)
     label = f"crossing of a harmonic, with less than {100 * _RESONANT:g} % of damping"
-    rings = _marks(*crossings.T, label, colour=chart.INK, marker="circle")
+    rings = _marks(crossings[:, 0], crossings[:, 1], label, "circle", chart.INK)
     mode, point = np.nonzero(first.damping_ratio[rows] < -_MIN_DAMPING / 100)
     unstable = [
         _marks(xs[first][point], values[rows][mode, point], "negative damping", marker="triangle")
