@@ -142,7 +142,7 @@ def simulate(
         duration = 3600.0 if duration is None else duration
         return history_document(write_history(load(path), folder, case, duration, step, seed))
 
-    from fowtio.export.fmu.report import simulation_document, write_simulation
+    from fowtio.export.fmu.simulation.report import simulation_document, write_simulation
     from fowtio.export.fmu.simulation.simulate import simulate_fmu, start_values
 
     refuse_options(context, "case seed", "it needs a study; an FMU takes --start")

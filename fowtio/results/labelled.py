@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from html import escape
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import numpy as np
 import pandas as pd
@@ -175,11 +175,6 @@ def _figure(chart: Chart, ax: GivenAxes) -> Figure:
     from fowtio.report.plot import chart_figure  # loads matplotlib
 
     return chart_figure(chart, ax)
-
-
-def channel_statistics(statistics: Statistics) -> dict[str, dict[str, Any]]:
-    """Return the statistics of one load case by channel, with the keys of JSON and pandas."""
-    return statistics_frame(statistics).to_dict("index")
 
 
 def statistics_frame(statistics: Statistics) -> pd.DataFrame:

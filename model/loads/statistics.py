@@ -164,6 +164,10 @@ class Statistics:
         values = {key: column.take(k, axis=-1) for key, column in self.columns().items()}
         return ChannelStatistics(unit=self.units[k], **values)
 
+    def by_channel(self) -> dict[str, dict]:
+        """Return the `unit` and the `columns` of each channel."""
+        return {name: vars(self[name]) for name in self.names}
+
     def columns(self) -> dict[str, np.ndarray]:
         """Return the statistics (..., c) and their standard errors by their names in outputs."""
         values = {key: getattr(self, attribute) for attribute, key in STATISTIC_KEYS.items()}

@@ -18,7 +18,6 @@ from fowtio.report.table import Table, columns, damping_cell, joined
 from fowtio.results import tables
 from fowtio.results.farm import FarmResults, assemble_farm
 from fowtio.results.inputs import input_files
-from fowtio.results.labelled import channel_statistics
 from fowtio.results.report.check_and_modes import mode_data
 from fowtio.results.report.farm_figures import farm_drawings
 from fowtio.results.report.run import load_case_data
@@ -302,7 +301,7 @@ def _data(results: FarmResults) -> dict[str, Any]:
             "floaters": floaters,
             "modes": _modes_data(point),
             "anchor_loads": {name: f.sum(axis=0) for name, f in anchor_loads(point).items()},
-            **({"tensions": channel_statistics(item.tensions)} if item and item.tensions else {}),
+            **({"tensions": item.tensions.by_channel()} if item and item.tensions else {}),
         }
     units = {"position": "m", "heading": "rad", "phase": "rad", "wind_speed": "m/s"}
     units |= {"anchor_loads": "N", "period_s": "s", "frequency_hz": "Hz"}

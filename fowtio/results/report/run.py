@@ -24,7 +24,6 @@ from fowtio.report.quantities import display_unit, dof_label, dof_list, tension_
 from fowtio.report.table import number
 from fowtio.results import tables
 from fowtio.results.inputs import input_files, origin, repeat_command
-from fowtio.results.labelled import channel_statistics
 from fowtio.results.report.check_and_modes import mode_data, study_path
 from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults
@@ -300,8 +299,8 @@ def load_case_data(item: LoadCaseResult) -> dict[str, Any]:
     out = {
         "wind_speed": item.case.wind_speed,
         "mean_offset": offset,
-        "statistics": channel_statistics(found),
-        "resultants": channel_statistics(item.resultants),
+        "statistics": found.by_channel(),
+        "resultants": item.resultants.by_channel(),
         "drag_iterations": item.response.iterations,
     }
     if point.mean.mooring is not None:

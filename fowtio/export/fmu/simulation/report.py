@@ -1,0 +1,175 @@
+"""What the command `simulate` prints and writes for an FMU."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.atomic import atomic_file, atomic_folder, write_file
+from fowtio.export.fmu.simulation.simulate import ChannelMatch, Simulation, reference_series
+from fowtio.report.chart import (
+    BLUE,
+    FULL,
+    INK,
+    Axis,
+    Chart,
+    Curve,
+    Panel,
+    linear_axis,
+    single_panel,
+)
+from fowtio.report.document import Document
+from fowtio.report.drawing import Drawing
+from fowtio.report.plot import save
+from fowtio.report.quantities import display_unit
+from fowtio.report.table import ROW, Table, table_of
+
+SHOWN, PANELS = 600.0, 8  # s and outputs in the figure
+_FMI_UNITS = {"N.m": "N m", "m/s2": "m/s^2", "rad/s2": "rad/s²"}  # as written elsewhere
+
+
+def write_simulation(
+    simulation: Simulation, folder: str | Path, *, figures: bool = True
+) -> list[Path]:
+    """Write the time series of an FMU.
+
+    Parameters
+    ----------
+    folder : str or Path
+        Folder for `series.csv`, `comparison.csv` if there is a record, and the figure.
+
+    Returns
+    -------
+    list of Path
+        Files written.
+    """
+    folder = Path(folder)
+    units = zip(simulation.names, simulation.units, strict=True)
+    header = ",".join(["time [s]", *(f"{name} [{unit}]" for name, unit in units)])
+    table = np.column_stack([simulation.time, simulation.values])
+    optional = [folder / name for name in ("comparison.csv", "series.png", "series.svg")]
+    with atomic_folder(folder, lambda: optional) as temporary:
+        with atomic_file(temporary / "series.csv") as file:
+            np.savetxt(file, table, "%.9g", ",", header=header, comments="")
+        if simulation.matches:
+            write_file(temporary / "comparison.csv", _comparison_csv(simulation.matches))
+        if figures:
+            save(_drawing(simulation), temporary)
+        written = sorted(p.name for p in temporary.iterdir())
+    return [folder / name for name in written]
+
+
+def simulation_document(simulation: Simulation, files: Sequence[Path]) -> Document:
+    """Return the statistics of a simulation, or its comparison with the record."""
+    title = (
+        f"{simulation.path.name}, {simulation.time[-1]:g} s in steps of {simulation.time[1]:g} s"
+    )
+    driven = [f"{name} by {channel}" for name, channel in simulation.driven_by.items()]
+    if driven and simulation.reference is not None:
+        title += f"; {', '.join(driven)} of {simulation.reference.source}"
+    values = zip(simulation.names, simulation.values.T, strict=True)
+    data = {
+        "fmu": simulation.path,
+        "duration": simulation.time[-1],
+        "step": simulation.time[1],
+        "discard": simulation.discard,
+        "statistics": {name: {"mean": v.mean(), "std": v.std()} for name, v in values},
+        "comparison": {m.name: m for m in simulation.matches},
+        "driven_by": simulation.driven_by,
+        "native_libraries": simulation.libraries,
+        "units": {
+            "duration": "s",
+            "step": "s",
+            "discard": "s",
+            "statistics": dict(zip(simulation.names, simulation.units, strict=True)),
+        },
+    }
+    table = _match_table(simulation) if simulation.matches else _statistics_table(simulation)
+    return Document(title=title, summary=[table], data=data, files=files)
+
+
+def _shown_unit(unit: str, name: str) -> tuple[str, float]:
+    """Display unit of a variable of an FMU, and the factor to it. Only shaft speeds are in rpm."""
+    if unit == "rad/s" and not name.endswith(".Speed"):
+        return "deg/s", float(np.degrees(1.0))
+    return display_unit(_FMI_UNITS.get(unit, unit))
+
+
+def _match_table(simulation: Simulation) -> Table:
+    cells = {
+        "Output": lambda m: m.name,
+        "Channel": lambda m: m.channel,
+        "Unit": lambda m: _shown_unit(m.unit, m.name)[0],
+        f"σ FMU [{ROW}]": lambda m: m.std * _shown_unit(m.unit, m.name)[1],
+        f"σ reference [{ROW}]": lambda m: m.std_reference * _shown_unit(m.unit, m.name)[1],
+        "Difference [%]": lambda m: 100 * m.std_error,
+        "Correlation [:.4f]": lambda m: m.correlation,
+    }
+    title = "FMU and reference, driven by the same waves"
+    note = f"After the first {simulation.discard:g} s. The drag of the hull is linearised."
+    return table_of("comparison", title, simulation.matches, cells, note)
+
+
+def _statistics_table(simulation: Simulation) -> Table:
+    mean, std = simulation.values.mean(axis=0), simulation.values.std(axis=0)
+    shown = list(map(_shown_unit, simulation.units, simulation.names))
+    cells = {
+        "Output": lambda k: simulation.names[k],
+        "Unit": lambda k: shown[k][0],
+        f"Mean [{ROW}]": lambda k: float(mean[k]) * shown[k][1],
+        f"σ [{ROW}]": lambda k: float(std[k]) * shown[k][1],
+    }
+    return table_of("statistics", "Mean and standard deviation", range(len(mean)), cells)
+
+
+def _comparison_csv(matches: Sequence[ChannelMatch]) -> str:
+    fields = {
+        "std_fmu": "std",
+        "std_reference": "std_reference",
+        "std_error": "std_error",
+        "correlation": "correlation",
+        "difference": "difference",
+    }
+    lines = [",".join(("output", "channel", "unit", *fields))]
+    for m in matches:
+        numbers = (f"{getattr(m, field):.6g}" for field in fields.values())
+        lines.append(",".join((m.name, m.channel, m.unit, *numbers)))
+    return "\n".join(lines) + "\n"
+
+
+def _drawing(simulation: Simulation) -> Drawing:
+    """The last minutes of the outputs, with the record."""
+
+    names = [m.name for m in simulation.matches] or [
+        name
+        for name, values in zip(simulation.names, simulation.values.T, strict=True)
+        if np.ptp(values) > 0 and not name.endswith(("Velocity", "Acceleration"))
+    ]
+    names = names[:PANELS] or list(simulation.names[:1])
+    figure = Chart(panels=[_panel(simulation, name) for name in names], columns=1)
+    beside = ", with a reference driven by the same waves" if simulation.matches else ""
+    caption = f"The last minutes of the simulation{beside}."
+    return Drawing(
+        name="series", group="simulation", title="Time series", caption=caption, figure=figure
+    )
+
+
+def _panel(simulation: Simulation, name: str) -> Panel:
+    """Return one output, with the record if it has the channel."""
+
+    k, start = simulation.names.index(name), simulation.time[-1] - SHOWN
+    unit, factor = _shown_unit(simulation.units[k], name)
+    channel = next((m.channel for m in simulation.matches if m.name == name), None)
+    series = {"FMU": (simulation.time, simulation.values[:, k], BLUE, 1.1)}
+    if channel is not None and simulation.reference is not None:
+        record = reference_series(simulation.reference, channel)
+        series = {"reference": (*record, INK, 1.0)} | series
+    curves = [
+        Curve(x=t[t >= start], y=y[t >= start] * factor, label=label, colour=colour, width=width)
+        for label, (t, y, colour, width) in series.items()
+    ]
+    x = Axis(low=max(start, 0.0), high=simulation.time[-1], label="Time [s]")
+    y = linear_axis(np.concatenate([c.y for c in curves]), zero=False)
+    return single_panel(f"{name} [{unit}]", curves, x, y, width=FULL, height=96)
