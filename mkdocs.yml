@@ -84,9 +84,8 @@ nav:
       - Sweep design parameters: how-to/sweep.md
       - Optimisation: how-to/optimisation.md
       - FMU for co-simulation: how-to/fmu.md
-      - Import into Simulink or OpenModelica: how-to/fmu_import.md
+      - Run and couple the FMU in other programs: how-to/couple.md
       - Test a controller: how-to/controller.md
-      - Connect cranes, lines, vessels: how-to/couple.md
       - Validate a model: how-to/validate.md
       - Run load cases in OpenFAST: how-to/openfast.md
       - Reference data and model tests: how-to/reference_data.md
