@@ -120,10 +120,7 @@ def main() -> None:
         found = timed(
             "whole lifetime study with ultimate loads", lambda: fatigue_study(study, site), 1
         )
-        print(
-            f"{'':4s}{len(found.loads.table)} states, {len(found.loads.model.points)} operating"
-            " points"
-        )
+        print(f"{'':4s}{len(found.loads.cases)} load cases")
 
 
 if __name__ == "__main__":

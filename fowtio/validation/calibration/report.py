@@ -12,7 +12,6 @@ from fowtio.errors import ModelError
 from fowtio.report.document import Bullets, Document, Section, Verbatim
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, table_of
-from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.validation.calibration.observations import MODEL_ERROR
 from fowtio.validation.calibration.results import UPPER_LIMIT, Calibration, Change
 from fowtio.validation.report import validation_document
@@ -45,7 +44,7 @@ def calibration_document(result: Calibration, path: Path) -> Document:
     assert validation.cover is not None
     verdicts = [_fit_verdict(result), headline(result.validation.cases())]
     coefficients = _coefficients(result)
-    changes = [_changes(result, use) for use in (CALIBRATION, VALIDATION)]
+    changes = _changes(result)
     cases = "; ".join(case.title for case in result.fitted_cases)
     lead, advice = f"The coefficients were fitted to {cases}.", _advice(result)
     return replace(
@@ -69,10 +68,10 @@ def calibration_document(result: Calibration, path: Path) -> Document:
         ],
         closing=[Verbatim(f"Calibrated study: {path}")],
         sections=[
-            Section("Calibration", [*advice, *changes, Bullets("Method of the fit", METHOD)]),
-            *validation.sections,
+            Section("Calibration", [*advice, changes, Bullets("Method of the fit", METHOD)]),
+            *(section for section in validation.sections if section.title != "Review"),
         ],
-        sheets=[("Calibration", [coefficients, *changes]), *validation.sheets],
+        sheets=[("Calibration", [coefficients, changes]), *validation.sheets],
         attachments={**validation.attachments, path.name: lambda to: write_file(to, text)},
         data=_data(result) | {"study": path, "validation": validation.data},
         passed=result.verdict == PASS and validation.passed,
@@ -140,11 +139,12 @@ def _coefficients(result: Calibration) -> Table:
     return table_of("coefficients", "Fitted coefficients", result.coefficients, cells, note)
 
 
-def _changes(result: Calibration, use: str) -> Table | None:
+def _changes(result: Calibration) -> Table:
     def unit(change: Change) -> tuple[str, float]:
         return ("%", 100.0) if change.unit == "-" else display_unit(change.unit)
 
     cells = {
+        "Use": lambda c: c.use,
         "Case": lambda c: c.case,
         "Channel": lambda c: c.channel,
         "Quantity": lambda c: c.quantity,
@@ -153,6 +153,5 @@ def _changes(result: Calibration, use: str) -> Table | None:
         "Error before [%:.1f]": lambda c: 100 * c.error_before,
         "Error after [%:.1f]": lambda c: 100 * c.error_after,
     }
-    rows = [change for change in result.changes if change.use == use]
-    title = f"{use.capitalize()} cases: the prediction before and after the fit"
-    return table_of(f"{use}_cases", title, rows, cells) if rows else None
+    rows = sorted(result.changes, key=lambda change: change.use)
+    return table_of("changes", "The prediction before and after the fit", rows, cells)
