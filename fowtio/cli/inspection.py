@@ -63,8 +63,8 @@ def _kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
 
 
 def _has_load_cases(path: Path) -> bool:
-    """Whether a table is a scatter matrix, or has the column WindSpeed and no time."""
-    from fowtio.study.load_case_table import table_rows
+    """Whether a table is a scatter matrix, or has the column WindSpeed or Safety, and no time."""
+    from fowtio.study.load_case_table import column_name, table_rows
     from fowtio.study.scatter_matrix import is_scatter_matrix
 
     try:
@@ -73,7 +73,8 @@ def _has_load_cases(path: Path) -> bool:
         return False  # the readers of the other tables report the error
     text = " ".join(headings).lower()
     scatter = is_scatter_matrix(headings) and bool(re.search("hs|hm0", headings[0].lower()))
-    return scatter or ("windspeed" in text and "time" not in text)
+    has_wind = "windspeed" in text or "Safety" in map(column_name, headings)
+    return scatter or (has_wind and "time" not in text)
 
 
 def _load_cases(path: Path) -> Contents:

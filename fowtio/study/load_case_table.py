@@ -355,6 +355,10 @@ def table_rows(path: Path) -> list[tuple[int, list[str]]]:
     start = next((k for k, (_, cells) in enumerate(rows) if any(cells[1:])), 0)
     if not any(column_name(cells[0]) for _, cells in rows[:start]):
         rows = rows[start:]  # titles
+    match rows:
+        case [(_, above), (line, [corner, *classes]), *entries] if sum(map(bool, above)) == 1:
+            # The quantity of a scatter matrix's columns may stand above them.
+            rows = [(line, [" / ".join([corner, *filter(None, above)]), *classes]), *entries]
     for at, cells in rows[1:]:
         if any(cells[(count := len(rows[0][1])) :]):
             raise FormatError(path, at, expected=f"{count} columns", found=", ".join(cells))

@@ -82,6 +82,19 @@ def test_no_line_passes_without_the_factors_of_the_uls(study):
     assert larger == pytest.approx(normal * 1.5 / 1.35)
 
 
+def test_the_highest_sea_needs_a_safety_factor(study):
+    """A storm whose Safety was left empty has the factor 1."""
+    storm = replace(SEVERE, sea=replace(SEVERE.sea, significant_height=16.0), safety=1.0)
+    assert extremes_doubt(replace(study.loads, cases=(SEVERE, storm)))
+    assert not extremes_doubt(replace(study.loads, cases=(SEVERE, replace(storm, safety=1.1))))
+
+
+def test_a_limit_for_a_broken_line_is_not_ignored_without_that_analysis(study):
+    settings = replace(study.settings, broken_offset_limit=1.0)
+    limited = replace(study, moorings=replace(study.moorings, settings=settings))
+    assert limited.criteria["Offset with a broken line"].result == "attention"
+
+
 def test_one_assumed_strength_prevents_a_pass(model, study):
     given = LineSpecification(lines=("1", "2"), breaking_load=6e6)
     strengths = line_strengths(model.mooring, FatigueSettings(line_strength=(given,)))

@@ -4,6 +4,7 @@ import numpy as np
 import openpyxl
 import pytest
 
+import fowtio
 from fowtio.analysis.load_case import Operation
 from fowtio.cli.inspection import inspection_document
 from fowtio.errors import CaseError, FormatError, FowtioError
@@ -179,7 +180,14 @@ def test_scatter_matrices(tmp_path):
     assert cells(blocks) == [(8, 1, 6, 3), (30, 5, 9, 7)]
 
 
-@pytest.mark.parametrize("text", ["Hs/Tp,6,8\n1,3,1\n3,0,6\n", "Tp/Hs,1,3\n6,3,0\n8,1,6\n"])
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Hs/Tp,6,8\n1,3,1\n3,0,6\n",
+        "Tp/Hs,1,3\n6,3,0\n8,1,6\n",
+        "Site A,,,\n,Tp [s],,\nHs [m],5-7,7-9,Total\n0-2,3,1,4\n2-4,,6,6\nTotal,3,7,10\n",
+    ],
+)
 def test_a_weibull_wind_is_paired_with_the_waves_by_its_quantiles(tmp_path, text):
     """The lower seas have 40 % of the time, and 40 % of the wind is below 7.15 m/s."""
     cases = read(tmp_path, text, weibull=(10.0, 2.0), turbulence="B")
@@ -204,3 +212,13 @@ def test_the_turbine_idles_outside_its_range_unless_the_row_says_otherwise(tmp_p
     assert [case.parked for case in cases] == [None, idling, None, None, idling, None]
     assert "idles in 2 rows" in cases.alerts[0].message
     assert not any(case.parked for case in read(tmp_path, text, cut_in=3, cut_out=30))
+
+
+@pytest.mark.parametrize("line", ["HeelLimit 1", "HeelLimit = 1", "HeelLimit=1"])
+def test_a_name_before_its_value_is_not_ignored(tmp_path, oc4_folder, line):
+    path = tmp_path / "study.fowt"
+    path.write_text(
+        f'--- FOWTIO STUDY FILE ---\nT\n"{oc4_folder}/input/oc4.fst" Deck\n{line}\n'
+    )
+    with pytest.raises(CaseError, match=r"line 4.*HeelLimit"):
+        fowtio.load(path)

@@ -61,6 +61,9 @@ def extremes_doubt(loads: LoadTable) -> str:
     # The storms of a design have the factor of normal design situations; everyday seas have none.
     if all(case.safety < NORMAL for case in loads.cases):
         return "no extreme load case"
+    highest = max(loads.cases, key=lambda case: (case.sea.significant_height or 0, case.safety))
+    if highest.safety <= 1:
+        return "no factor on the highest sea"
     windy = (case for case in loads.cases if case.wind_speed > CUT_IN)
     if any(turbulence_intensity(case, ModelOptions()) <= MAX_MISREAD_INTENSITY for case in windy):
         return "no turbulence"

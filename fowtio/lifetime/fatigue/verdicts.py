@@ -237,7 +237,11 @@ def _moorings(checks: MooringChecks, loads: LoadTable, doubt: str) -> Iterator[C
             where=f"line {worst.line.name}",
             doubt=doubt,
         )
+    limit = checks.settings.broken_offset_limit
+    row = Criterion(name="Offset with a broken line", unit="m", limit=limit)
     if not checks.broken:
+        if limit:
+            yield replace(row, doubt="not analysed")
         return
     name = "Tension with a broken line"
     if has_errors(checks.broken_alerts):
@@ -245,8 +249,7 @@ def _moorings(checks: MooringChecks, loads: LoadTable, doubt: str) -> Iterator[C
         return
     if any(alert.code == "broken_line" for alert in checks.broken_alerts):
         doubt = FAILED_CASES
-    limit = checks.settings.broken_offset_limit
-    row = Criterion(name="Offset with a broken line", unit="m", limit=limit, doubt=doubt)
+    row = replace(row, doubt=doubt)
     offsets = [
         _below(replace(row, where=f"without {broken.name}"), extremes.radius, case)
         for broken in checks.broken

@@ -291,14 +291,6 @@ def _advance_wake(
         before[c] = induced
 
 
-@compiled
-def equivalent_wind(wake: Wake, step: float, state: NDArray, wind: NDArray) -> NDArray:
-    """Advance the wake. Return the wind speed that gives the same loads in an equilibrium wake."""
-    out = np.empty(len(wind))
-    _advance_wake(wake, step, state, wind, out, np.empty((WORK_ROWS, len(wind))))
-    return out
-
-
 @inlined
 def _accelerate(
     rotor: RigidDrivetrain,
