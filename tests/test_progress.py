@@ -6,18 +6,21 @@ import pytest
 from threadpoolctl import threadpool_info, threadpool_limits
 
 import fowtio
+from fowtio.export.fmu.check import check_fmu
 from fowtio.progress import entry_point, log, prefixed
+from fowtio.results.explorer.page import write_explorer
 
-WITH_PROGRESS = (  # in version 0.3.0
-    "build solve run_study new_study compare validate write_explorer write_results "
-    "contour_study fatigue_study optimise_study export_fmu check_fmu"
+AT_TOP_LEVEL = (
+    "build analyse run_study new_study compare validate write_results "
+    "contour_study fatigue_study optimise_study export_fmu"
 )
+WITH_PROGRESS = [*(getattr(fowtio, n) for n in AT_TOP_LEVEL.split()), write_explorer, check_fmu]
 
 
-@pytest.mark.parametrize("name", WITH_PROGRESS.split())
-def test_public_functions_take_progress(name):
+@pytest.mark.parametrize("function", WITH_PROGRESS)
+def test_public_functions_take_progress(function):
     with pytest.raises(TypeError, match="progress must be a function"):
-        getattr(fowtio, name)(progress=True)
+        function(progress=True)
 
 
 def test_progress_receives_the_messages_of_its_call_only():

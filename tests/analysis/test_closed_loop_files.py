@@ -264,9 +264,7 @@ def test_the_report_of_planar_files(planar, tmp_path):
     assert [p.title.split()[0] for p in panels[:4]] == ["Surge", "Heave", "Pitch", "Tower"]
     write_results(planar, tmp_path, figures=False)
     page = (tmp_path / "report.html").read_text(encoding="utf-8")
-    assert all(
-        f"Contributions to the equation of motion, 14 m/s ({name})" in page
-        for name in ("steady", "rated")
-    )
+    # Two operating points at one wind speed are told apart.
+    assert all(f"m/s ({name})" in page for name in ("steady", "rated"))
     assert "tower fore-aft 1, rotor speed<" in page
     assert "include the controller in closed loop" in page

@@ -255,9 +255,8 @@ def test_terminal_without_greek_letters(trial, monkeypatch, encoding):
     study = trial()
     written = io.TextIOWrapper(io.BytesIO(), encoding=encoding)
     monkeypatch.setattr(sys, "stdout", written)
-    monkeypatch.setattr(
-        sys, "argv", ["fowtio", "run", str(study), "-o", str(study.parent / "out"), "--no-figures"]
-    )
+    options = ["-o", str(study.parent / "out"), "--no-figures", "--details"]
+    monkeypatch.setattr(sys, "argv", ["fowtio", "run", str(study), *options])
     with pytest.raises(SystemExit) as stop:
         main()
     assert not stop.value.code

@@ -217,8 +217,6 @@ def test_the_turbine_idles_outside_its_range_unless_the_row_says_otherwise(tmp_p
 @pytest.mark.parametrize("line", ["HeelLimit 1", "HeelLimit = 1", "HeelLimit=1"])
 def test_a_name_before_its_value_is_not_ignored(tmp_path, oc4_folder, line):
     path = tmp_path / "study.fowt"
-    path.write_text(
-        f'--- FOWTIO STUDY FILE ---\nT\n"{oc4_folder}/input/oc4.fst" Deck\n{line}\n'
-    )
+    path.write_text(f'--- FOWTIO STUDY FILE ---\nT\n"{oc4_folder}/input/oc4.fst" Deck\n{line}\n')
     with pytest.raises(CaseError, match=r"line 4.*HeelLimit"):
         fowtio.load(path)

@@ -112,9 +112,9 @@ def draw(page: str) -> None:
         else:
             image = _of_commands(*OF_COMMANDS[page])
         # A palette makes the file several times smaller.
-        Image.open(image).convert("RGB").quantize(256, Image.Quantize.FASTOCTREE).save(
-            FOLDER / f"{page}.png", optimize=True
-        )
+        small = Image.open(image).convert("RGB").quantize(256, Image.Quantize.FASTOCTREE)
+        with atomic_file(FOLDER / f"{page}.png") as temporary:
+            small.save(temporary, format="png", optimize=True)
 
 
 def _write_hindcast(name: str) -> None:

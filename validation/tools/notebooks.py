@@ -28,6 +28,7 @@ def executed(path: Path) -> dict[str, Any]:
     notebook = json.loads(path.read_text(encoding="utf-8"))
     cells = [cell for cell in notebook["cells"] if cell["cell_type"] == "code"]
     names: dict[str, Any] = {}
+    plt.close("all")  # figures of earlier work would be taken as outputs
     with TemporaryDirectory() as folder, contextlib.chdir(folder):
         for count, cell in enumerate(cells, start=1):
             cell["outputs"] = list(_outputs("".join(cell["source"]), names))

@@ -32,7 +32,7 @@ _SI = {
     "MEUR": "EUR",
 }
 _UNITS = {
-    **dict.fromkeys(("ga_gap", "relative", "margin"), "-"),
+    **dict.fromkeys(("ga_gap", "relative", "margin", "effect"), "-"),
     **dict.fromkeys(
         ("generations", "seed", "realisations", "sampling_tolerance", "wind_grid"), "-"
     ),
