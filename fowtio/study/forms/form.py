@@ -380,8 +380,10 @@ def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tupl
             log.warning(f"{contents.path}, line {line}: {named[1]} is no longer used; delete it.")
         elif named and not ended:
             _unknown(form, contents, named[1], line)
-        elif cells and not ended and (name := cells[0].split("=")[0]).lower() in items:
-            contents.problem(name, f"write the value before the name {name}, without '='", line)
+        elif cells and not ended:
+            name = cells[0].split("=")[0]
+            if isinstance(items.get(name.lower()), Value):
+                contents.problem(name, f"write the value before the name {name}, without '='", line)
         line = rows[-1][0] + 1 if rows else line + 1
     return given
 
