@@ -44,6 +44,7 @@ def scorecard_document(cases: Sequence[CaseScore]) -> Document:
             lead=f"{tables.CRITERION} {tables.headline(scores)}",
         ),
         summary=[f"{tables.headline(scores)} {tables.best_and_worst(scores)}", *summaries],
+        details=summaries,  # the tables of the single load cases are in the report only
         sections=[
             Section("Overview", [Figures(["scorecard"]), *summaries]),
             Section("Assumptions and limits", [Bullets("", _LIMITS)]),
