@@ -265,6 +265,6 @@ def test_the_report_of_planar_files(planar, tmp_path):
     write_results(planar, tmp_path, figures=False)
     page = (tmp_path / "report.html").read_text(encoding="utf-8")
     # Two operating points at one wind speed are told apart.
-    assert all(f"m/s ({name})" in page for name in ("steady", "rated"))
+    assert all(f"14 m/s ({name})" in " ".join(page.split()) for name in ("steady", "rated"))
     assert "tower fore-aft 1, rotor speed<" in page
     assert "include the controller in closed loop" in page
