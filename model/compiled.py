@@ -13,8 +13,6 @@ _INNER: dict[str, Any] = _UNMANAGED | {"no_cpython_wrapper": True}
 
 compiled = njit(**_OPTIONS, cache=True)
 """For a function that Python calls."""
-reordered = njit(**_OPTIONS, cache=True, fastmath=True)
-"""The same for sums whose terms may be added in any order."""
 unmanaged = njit(**_UNMANAGED, cache=True)
 """The same without allocations, and so without the reference counts that slow down inner loops."""
 kernel = njit(**_INNER)

@@ -30,7 +30,8 @@ def analyse_variant(model: Model, reference: LoadCaseResult) -> LoadCaseResult:
     """Solve the load case of a reference result for another floater, approximately.
 
     The linearised turbine, the frequency grid and the rotor simulation are those of the reference.
-    The extremes do not cover `locked_rotors`. See `analyse` for the errors.
+    There are no resultants, and the extremes do not cover `locked_rotors`. See `analyse` for the
+    errors.
     """
     case = reference.case
     check_headings(model, [case])
@@ -39,7 +40,7 @@ def analyse_variant(model: Model, reference: LoadCaseResult) -> LoadCaseResult:
         model=model,
         settings=reference.settings,
         cases=[case],
-        point=point,
+        point=replace(point, outputs=replace(point.outputs, resultants=False)),
         omega=reference.omega,
         drift=wave_drift(model, point, case),
         rotor=reference.rotor,

@@ -21,7 +21,8 @@ def variable(dims: str, values: ArrayLike, long_name: str = "", units: str = "")
     convention = COMPLEX if np.iscomplexobj(values) else ""
     texts = {"long_name": long_name, "units": units, "convention": convention}
     attributes = {key: text for key, text in texts.items() if text}
-    return xr.Variable(dims.split(), np.asarray(values), attributes)
+    # Without the fast path, xarray imports Dask to find out that the array is not one of Dask's.
+    return xr.Variable(dims.split(), np.asarray(values), attributes, fastpath=True)
 
 
 def write_netcdf(path: str | Path, data: xr.Dataset) -> None:
@@ -65,7 +66,8 @@ def without_complex(data: xr.Dataset) -> xr.Dataset:
     for name, item in split.items():
         for part, values in (("real", item.values.real), ("imaginary", item.values.imag)):
             text = f"{item.attrs.get('long_name', '')}, {part} part"
-            parts[f"{name}_{part[:4]}"] = item.dims, values, item.attrs | {"long_name": text}
+            attributes = item.attrs | {"long_name": text}
+            parts[f"{name}_{part[:4]}"] = xr.Variable(item.dims, values, attributes, fastpath=True)
     return data.drop_vars(split).assign(parts)
 
 

@@ -26,6 +26,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.variants import analyse_variant
 from fowtio.cache import kept
 from fowtio.errors import CaseError, CheckError, ModelError, require_type
+from fowtio.formats.results import variable
 from fowtio.parallel import workers
 from fowtio.progress import entry_point, log
 from fowtio.report.quantities import compared_channels
@@ -372,21 +373,24 @@ def _dataset(
         for path, listed in values.items()
     }
     coordinates["case"] = [case.name for case in cases]
-    dims, shape = tuple(coordinates), tuple(map(len, coordinates.values()))
+    dims = " ".join(coordinates)
+    shape = tuple(map(len, coordinates.values()))
     outcomes = [by_index[index] for index in np.ndindex(shape)]
     solved = [k for k, outcome in enumerate(outcomes) if outcome.statistics is not None]
     if not solved:
         raise ModelError(f"no variant has a solution. The first: {outcomes[0].reason}")
     statistics = stack([outcome.statistics for outcome in outcomes if outcome.statistics])
-    variables: dict[str, tuple] = {}
+    variables = {}
     for name in ESTIMATES:
         table = np.full((len(outcomes), len(statistics.names)), np.nan)
         table[solved] = getattr(statistics, name)
         table = table.reshape(*shape, -1)
-        variables[STATISTIC_KEYS[name]] = (*dims, "channel"), table, {"units": "SI"}
+        variables[STATISTIC_KEYS[name]] = variable(f"{dims} channel", table, units="SI")
     for key, name in (("reason", "reason"), ("reused", "reused"), ("reuse_error", "error")):
-        variables[key] = dims, np.reshape([getattr(outcome, name) for outcome in outcomes], shape)
-    coordinates["channel"] = list(statistics.names)
-    coordinates["unit"] = "channel", list(statistics.units)
-    coordinates["wohler_exponent"] = "channel", statistics.exponent
+        by_outcome = [getattr(outcome, name) for outcome in outcomes]
+        variables[key] = variable(dims, np.reshape(by_outcome, shape))
+    coordinates["channel"] = statistics.names
+    coordinates = {name: variable(name, labels) for name, labels in coordinates.items()}
+    coordinates["unit"] = variable("channel", statistics.units)
+    coordinates["wohler_exponent"] = variable("channel", statistics.exponent)
     return xr.Dataset(variables, coordinates)

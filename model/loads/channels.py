@@ -71,6 +71,8 @@ class LinearOutputs:
         Returns what these rows (n, p, q) add per unit motion at frequencies (n,) [rad/s].
     depth, gravity : float
         Of the water for `wave_point` [m], [m/s²].
+    resultants : bool
+        Whether the statistics include those of `model.loads.resultants`.
     """
 
     names: tuple[str, ...]
@@ -86,6 +88,7 @@ class LinearOutputs:
     lag: Callable[[np.ndarray], np.ndarray] | None = None
     depth: float = np.inf
     gravity: float = 9.80665
+    resultants: bool = True
 
     __repr__ = brief_repr
 

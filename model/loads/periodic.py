@@ -82,7 +82,11 @@ def added_extremes(
     """
     count = max(AZIMUTHS_PER_CYCLE * int(np.max(periodic.orders)), MIN_AZIMUTHS)
     amplitude = np.broadcast_to(periodic.amplitude, (*rate.shape, len(periodic.orders)))
+    # Loads in the fixed frame repeat with every blade, so a part of the revolution suffices.
+    acting = np.compress(amplitude.reshape(rate.size, -1).any(axis=0), periodic.orders)
+    repeats = math.gcd(AZIMUTHS_PER_CYCLE, *acting)
     values = replace(periodic, amplitude=amplitude).revolution(count).reshape(-1, count)
+    values = values[:, : count // repeats].copy()
     refine_peaks(values)
     revolutions = abs(periodic.fundamental) * duration / (2 * np.pi)
     cycles = np.maximum(rate * duration, np.e).ravel()
@@ -91,7 +95,11 @@ def added_extremes(
     rice = np.stack(
         [
             _expected_maximum(
-                sign * values, crest[:, side].copy(), std[:, side].copy(), cycles, revolutions
+                sign * values,
+                crest[:, side].copy(),
+                std[:, side].copy(),
+                cycles,
+                repeats * revolutions,
             )
             for side, sign in enumerate((1.0, -1.0))
         ],

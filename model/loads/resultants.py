@@ -36,7 +36,8 @@ _SEARCHED = range(0, 180, 2)  # deg; misses a maximum by at most 1 - cos 1° = 0
 
 def resultant_names(outputs: LinearOutputs) -> list[str]:
     """Return the names of the vectors that have a component among the channels."""
-    return [name for name, pair in COMPONENTS.items() if set(pair) & set(outputs.names)]
+    channels = set(outputs.names if outputs.resultants else ())
+    return [name for name, pair in COMPONENTS.items() if channels.intersection(pair)]
 
 
 def with_projections(outputs: LinearOutputs) -> LinearOutputs:

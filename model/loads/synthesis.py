@@ -17,12 +17,12 @@ from __future__ import annotations
 
 import math
 from functools import cache
+from itertools import accumulate
 
 import numpy as np
 from numpy.typing import ArrayLike
 
 from model import fourier
-from model.compiled import compiled, reordered
 from model.frequencies import integration_weights
 from model.loads.fatigue import (
     STEEL_EXPONENT,
@@ -184,39 +184,20 @@ def _lines(samples: int, exponent: int) -> tuple[np.ndarray, np.ndarray]:
     return np.r_[0, phasors].astype(np.complex64), unfilter.astype(np.float32)
 
 
-@compiled
 def _line_amplitudes(variance: np.ndarray, edges: np.ndarray, top: int) -> np.ndarray:
     """Return the amplitudes (r, top + 1) of lines with the variance of bands.
 
     Line 1 has all that is slower, and the highest octave shares all that is faster.
     """
-    out = np.zeros((len(variance), top + 1), dtype=np.float32)
-    for r in range(len(variance)):
-        lines, faster = np.zeros(top + 1), 0.0
-        for band in range(variance.shape[1]):
-            low, high = edges[r, band], edges[r, band + 1]
-            density, line = variance[r, band] / (high - low), max(int(low + 0.5), 1)
-            while low < high and line <= top:
-                end = min(line + 0.5, high)
-                lines[line] += density * (end - low)
-                low, line = end, line + 1
-            faster += density * (high - low)
-        for line in range(top + 1):  # an assignment of slices would take seconds to compile
-            shared = faster / (top - top // 2) if line > top // 2 else 0.0
-            out[r, line] = math.sqrt(2 * max(lines[line] + shared, 0.0))
-    return out
+    limits = np.r_[0.0, 0.0, np.arange(top) + 1.5]
+    total = np.pad(variance.cumsum(axis=1), [(0, 0), (1, 0)])
+    below = np.array([np.interp(limits, *record) for record in zip(edges, total, strict=True)])
+    lines = np.diff(below)
+    lines[:, top // 2 + 1 :] += (total[:, -1:] - below[:, -1:]) / (top - top // 2)
+    return np.sqrt(2 * np.maximum(lines, 0.0), dtype=np.float32)
 
 
-@reordered
-def _even_power_means(records: np.ndarray, highest: int) -> np.ndarray:
-    """Return the means (highest / 2 + 1, r) of the powers 0, 2, ... of records (r, t)."""
-    means, power = np.ones((highest // 2 + 1, len(records))), np.empty(records.shape[1])
-    for r in range(len(records)):
-        power[:] = 1.0
-        for k in range(1, len(means)):
-            total = 0.0
-            for t in range(len(power)):
-                power[t] *= records[r, t] * records[r, t]
-                total += power[t]
-            means[k, r] = total / len(power)
-    return means
+def _even_power_means(records: np.ndarray, highest: int) -> list[np.ndarray]:
+    """Return the means (r,) of the powers 0, 2, ... of records (r, t)."""
+    powers = accumulate([records**2] * (highest // 2), np.multiply)
+    return [np.ones(len(records)), *(power.mean(axis=1) for power in powers)]

@@ -11,6 +11,7 @@ power of it, from a second solution in a higher sea; see `nonlinear_variance_fac
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from functools import lru_cache
 
 import numpy as np
 import scipy
@@ -98,8 +99,12 @@ def at_frequencies(grid: np.ndarray, omega: np.ndarray) -> np.ndarray:
 
     By a spline through forces over frequency, which have a limit at zero.
     """
-    spline = scipy.interpolate.CubicSpline(grid, np.diag(1 / grid))
-    return (spline(np.minimum(omega, grid[-1])) * omega[:, None]).T
+    return (_unit_splines(tuple(grid))(np.minimum(omega, grid[-1])) * omega[:, None]).T
+
+
+@lru_cache(maxsize=2)  # all lines in one water depth have the same frequencies
+def _unit_splines(grid: tuple[float, ...]) -> scipy.interpolate.CubicSpline:
+    return scipy.interpolate.CubicSpline(grid, np.diag(np.reciprocal(grid)))
 
 
 def line_response(

@@ -53,8 +53,7 @@ def write_database(database: HydroDatabase, path: str | Path, plan: DatabasePlan
         },
     )
     data.attrs["checksum"] = _checksum(data)
-    packed = {str(n): {"zlib": True, "complevel": 6, "shuffle": True} for n in data.data_vars}
-    return write_dataset(path, data, packed)
+    return write_dataset(path, data, compression=6, shuffle=True)
 
 
 def _rounded(values: np.ndarray) -> np.ndarray:

@@ -13,7 +13,7 @@ turbines, Wind Energy Science 7 (2022), 53-73.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, lru_cache
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -439,6 +439,7 @@ def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArr
     return speed, pitch[index], torque
 
 
+@lru_cache(maxsize=8)  # every simulation of a rotor needs the same gains
 def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]:
     """Return winds (k) [m/s] and the steady gains (k, 3) of ROSCO's extended Kalman filter.
 
