@@ -27,6 +27,7 @@ _INSTABILITIES = ("unstable", "damping", "edgewise", "unstable_mode", "state_spa
 # there must be no other cycle.
 _CONSEQUENCES = {
     "no_aerodynamics": "no_controller deck_condition",
+    "deck_condition": "undamped light_damping large_motion",  # without aerodynamic damping
     "no_controller": "deck_condition",
     "no_moorings": "natural_period published_period offset large_motion",
     "constants": "balance offset",
@@ -36,7 +37,7 @@ _CONSEQUENCES = {
     "balance": "offset published_period",
     "natural_period": "published_period",
     "sea": "sea_spectrum large_motion air_gap slack_line",
-    "frequency_grid": "sea_spectrum",
+    "frequency_grid": "sea_spectrum unresolved_resonance",
     "unstable": "damping light_damping overspeed rotor_convergence large_motion",
     "damping": "light_damping overspeed rotor_convergence",
     "edgewise": "light_damping",
@@ -115,7 +116,7 @@ def plausibility(alerts: Iterable[Alert]) -> Verdict:
             result=FAILED, title=f"Plausibility: {counted(errors, 'error')}", reason=reason
         )
     if warnings := severities.count(WARNING):
-        reason = "The results that they name may be off by more than 10 %."
+        reason = "The results named below may be off by more than 10 %."
         title = f"Plausibility: {counted(warnings, 'warning')}"
         return Verdict(result=ATTENTION, title=title, reason=reason)
     return Verdict(result=PASSED, title="Plausibility: no errors, no warnings")

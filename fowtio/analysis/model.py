@@ -396,6 +396,15 @@ class Model:
         return self.hydro.depth
 
     @property
+    def time_scale(self) -> float:
+        """Factor on the periods of real seas and on other time constants: 1 unless it is small.
+
+        A model with a hub height below 30 m is taken as a Froude-scaled turbine of 90 m.
+        """
+        height = self.structure.hub_height
+        return (height / 90) ** 0.5 if 0 < height < 30 else 1.0
+
+    @property
     def tower_modes(self) -> tuple[str, ...]:
         """Tower modes among the degrees of freedom."""
         if self.dofs == ALL_DOFS:

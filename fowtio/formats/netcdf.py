@@ -46,7 +46,8 @@ def write_dataset(path: str | Path, data: xr.Dataset, **storage: Any) -> Path:
             else:
                 file.create_dataset(name, (size,), "f4").make_scale(_ONLY_DIMENSION.format(size))
         for name, stored in variables.items():
-            for axis, dimension in zip(() if stored.is_scale else stored.dims, data[name].dims):
-                axis.attach_scale(file[dimension])
+            if not stored.is_scale:
+                for axis, dimension in zip(stored.dims, data[name].dims, strict=True):
+                    axis.attach_scale(file[dimension])
     write_file(Path(path), image.getbuffer())
     return Path(path)

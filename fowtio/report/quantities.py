@@ -121,7 +121,9 @@ def channel_label(name: str) -> str:
     if section := _SECTION.fullmatch(name):
         load = channel_label(f"TwrBs{section[1]}t").replace("-base", "")
         return f"{load} at {section[2]} m"
-    return _CHANNELS[name][0] if name in _CHANNELS else name.removeprefix("Ptfm")
+    if name in _CHANNELS:
+        return _CHANNELS[name][0]
+    return name.removeprefix("Ptfm").replace("RelElev", "Relative wave elevation ")
 
 
 def panel_label(name: str) -> str:

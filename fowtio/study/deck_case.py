@@ -87,5 +87,10 @@ def _differences(deck: Deck, wind: HubWind) -> Iterator[str]:
 def _alert(message: str, effect: float | None = None) -> Alert:
     remedy = "Check the deck, or give the load case in a study."
     return Alert(
-        severity=WARNING, code="deck_condition", message=message, remedy=remedy, effect=effect
+        severity=WARNING,
+        code="deck_condition",
+        message=message,
+        remedy=remedy,
+        states=("deck",),
+        effect=effect,
     )

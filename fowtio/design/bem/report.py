@@ -166,7 +166,7 @@ def _convergence_table(solution: BemSolution) -> Table | None:
         coarse, fine, limit = (value / 1e3 for value in change[name])
         correction = 100 * (limit / fine - 1) if fine else None
         rows.append((f"{label} {name}", unit, coarse, fine, limit, correction))
-    meshes = (f"{name} [{ROW}:.1f]" for name in ("Coarse mesh", "Fine mesh", "Extrapolated"))
+    meshes = (f"{name} [{ROW}]" for name in ("Coarse mesh", "Fine mesh", "Extrapolated"))
     return Table(
         name="mesh_convergence",
         title="Mesh convergence",

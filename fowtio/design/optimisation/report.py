@@ -62,7 +62,7 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
             cards=_cards(result),
         ),
         alerts=_alerts(result, findings),
-        summary=[searches, optima],
+        summary=[optima, searches],
         sections=_sections(result, findings, shown),
         sheets=list(shown.items()),
         drawings=lambda: _drawings(result, findings),

@@ -154,7 +154,7 @@ def hindcast_drawing(loads: HindcastLoads) -> Drawing:
     panels = [
         _by_class(breakdown)
         for name, breakdown in breakdowns(loads).items()
-        if name not in ("sea state", "time")
+        if name not in ("sea state", "time") and len(breakdown.classes) > 1
     ]
     return Drawing(
         name="hindcast_damage",

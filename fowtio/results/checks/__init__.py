@@ -116,7 +116,9 @@ def point_alerts(
     for case in cases:
         out += run_checks("case", (model, case), [case.name])
         out += run_checks("case_settings", (model, case, settings), [case.name])
-    return [*_merged(out), *_notes(model, distinct)]
+    # What the deck's own load case lacks does not concern the load cases of a user.
+    is_named = {case.name for case in cases}.issuperset
+    return [*_merged(out), *(note for note in _notes(model, distinct) if is_named(note.states))]
 
 
 def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:

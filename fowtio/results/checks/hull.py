@@ -20,6 +20,7 @@ from model.hydro.radiation import radiation_consistency
 from model.hydro.strip.shape import buoyancy
 
 SHORT_WAVES = 4.7  # of the frequency scale (3 rad/s for OC4); shorter waves do not load a floater
+FASTEST_WAVE = 3.0  # rad/s at full scale; above it, a sea has less than 0.5 % of its variance
 
 
 @check("input", "draft_and_depth", ERROR, "Check the water depth and the members.")
@@ -79,12 +80,14 @@ def _tapered_members(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
         )
 
 
-def _in_waves(hydro: HydroCoefficients) -> HydroCoefficients:
+def _in_waves(model: Model) -> HydroCoefficients:
     """Return the radiation data without frequencies above those of waves.
 
     Published data have irregular frequencies there, with large values of either sign.
     """
-    inside = hydro.omega <= SHORT_WAVES * hydro.frequency_scale
+    hydro = model.hydro
+    highest = min(SHORT_WAVES * hydro.frequency_scale, FASTEST_WAVE / model.time_scale)
+    inside = hydro.omega <= highest
     if inside.sum() < 10:
         return hydro
     return replace(
@@ -122,7 +125,7 @@ def _added_mass(model: Model) -> Iterator[Finding]:
     """Published WAMIT data are symmetric within 3 %; added mass can be locally negative."""
     hydro = model.hydro
     infinite = infinite_added_mass(hydro)
-    if (minimum := minimum_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:
+    if (minimum := minimum_eigenvalue(_in_waves(model).added_mass)) < -0.05:
         yield (
             -minimum,
             f"The added mass is negative at some frequencies, by up to {-100 * minimum:.0f} % of"
@@ -186,10 +189,9 @@ def _haskind(model: Model) -> Iterator[Finding]:
 )
 def _causality(model: Model) -> Iterator[Finding]:
     """Published data agree within 30 %, also where they end early."""
-    hydro = model.hydro
+    hydro = _in_waves(model)
     if not np.any(hydro.radiation_damping) or len(hydro.omega) < 10:
         return
-    hydro = _in_waves(hydro)
     found = radiation_consistency(hydro)
     mean = np.mean(hydro.added_mass, axis=0)
     change = np.sqrt(np.mean((hydro.added_mass - mean) ** 2, axis=0))

@@ -175,7 +175,7 @@ def reference_records(
         files=tuple(r.source for r in each),
         step=step,
         start=start,
-        time_scale=time_scale(result.model),
+        time_scale=result.model.time_scale,
         waves=data.get(WAVE, [np.zeros_like(r.time) for r in each]),
         wind=_along_wind(data, result.point.operation.wind_heading, findings),
         wind_x=data.get(WIND),
@@ -210,22 +210,13 @@ def comparable_channels(result: LoadCaseResult) -> dict[str, str]:
     return {n: unit for n, unit in zip(found.names, found.units, strict=True) if n not in omitted}
 
 
-def time_scale(model: Model) -> float:
-    """Return the factor on the time constants of a validation: 1 unless the model is small.
-
-    A model with a hub height below 30 m is taken as a Froude-scaled turbine of 90 m.
-    """
-    height = model.structure.hub_height
-    return float(np.sqrt(height / 90)) if 0 < height < 30 else 1.0
-
-
 def check_recorded_sea(model: Model, case: LoadCase, reference: Reference) -> None:
     """Raise ModelError if a spectrum from a reference does not suit the size of the floater."""
     sea = case.sea
     if not reference.gives_spectrum or sea.omega is None or sea.spectrum is None:
         return
     period = 2 * np.pi / np.average(sea.omega, weights=sea.spectrum)
-    if not 3 < period / time_scale(model) < 30:  # the range of wind seas and swell
+    if not 3 < period / model.time_scale < 30:  # the range of wind seas and swell
         raise ModelError(
             f"{reference.files[0]}: a mean wave period of {period:.3g} s is implausible for this"
             " floater. Check the unit of time and FroudeScale in table REFERENCES"

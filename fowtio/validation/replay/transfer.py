@@ -12,7 +12,6 @@ import numpy as np
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.validation.reference.records import time_scale
 from model.dynamics.dofs import unit_platform_forces
 from model.dynamics.excitation import input_spectra
 from model.environment.wind import wind_spectrum
@@ -104,7 +103,7 @@ class TransferModel:
     @property
     def time_scale(self) -> float:
         """Factor on time constants, 1 at full scale."""
-        return time_scale(self.prediction.model)
+        return self.prediction.model.time_scale
 
     @property
     def band(self) -> tuple[float, float]:
@@ -251,7 +250,7 @@ def transfer_model(
     result = prediction
     if prediction.rotor is None:
         result = solve_again(result, frequencies=(), frequency_high=nyquist, frequency_count=POINTS)
-    spacing = 1 / max(PER_WINDOW * segment, MEMORY * time_scale(prediction.model))
+    spacing = 1 / max(PER_WINDOW * segment, MEMORY * prediction.model.time_scale)
     frequency = np.arange(1, round(nyquist / spacing) + 1) * spacing
     omega = 2 * np.pi * frequency
     wind = result.response.excitation.wind_spectrum[:, None] * 2 * np.pi

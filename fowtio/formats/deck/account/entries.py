@@ -11,6 +11,8 @@ from pathlib import Path
 from types import CodeType
 from typing import Any, NamedTuple
 
+import numpy as np
+
 from fowtio.errors import FormatError
 from fowtio.formats.deck.account.items import Item, file_items
 from fowtio.formats.deck.account.rules import (
@@ -22,6 +24,7 @@ from fowtio.formats.deck.account.rules import (
     input_table,
     key,
 )
+from fowtio.formats.deck.turbine.elastodyn import blade_mass
 from fowtio.formats.format import Format
 from fowtio.formats.mooring.feamooring import FEAMOORING
 from fowtio.formats.mooring.map import MAP
@@ -284,13 +287,17 @@ class _Scope(dict[str, object]):
         return next((other.values[name] for other in files if name in other.values), 0.0)
 
 
-def _differs(file: _File, item: Item, contents: Callable[[Path], Hashable] = read_bytes) -> bool:
-    """Return whether the file of a blade has other contents than that of blade 1."""
+def _of_blades(file: _File, item: Item, read: Callable[[Path], Any]) -> set[Any]:
+    """Return the distinct values that are read from the files of a blade and of blade 1."""
     names = key(item.name), key(item.name)[:-1] + "1"
-    paths = {
-        path for other in file.items if key(other.name) in names for path in file.linked(other)
-    }
-    return len(paths) > 1 and len(set(map(contents, paths))) > 1
+    blades = (other for other in file.items if key(other.name) in names)
+    return {read(path) for blade in blades for path in file.linked(blade)}
+
+
+def _static_moment(blade: Path) -> float:
+    """Return the first moment of the mass of a blade of unit length."""
+    span = np.linspace(0.0, 1.0)
+    return span @ blade_mass(blade, span, []) / len(span)
 
 
 def _elastic_values(blade: Path) -> Hashable:
@@ -310,8 +317,9 @@ def _attachment(file: _File, item: Item) -> str | None:
 SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
     "x": lambda file, item: _value(item.values),
     "exists": lambda file, item: bool(file.linked(item)),
-    "differs": _differs,
-    "other_stiffness": lambda file, item: _differs(file, item, _elastic_values),
+    "differs": lambda file, item: len(_of_blades(file, item, read_bytes)) > 1,
+    "other_stiffness": lambda file, item: len(_of_blades(file, item, _elastic_values)) > 1,
+    "imbalance": lambda file, item: np.ptp(np.log([*_of_blades(file, item, _static_moment)])),
     "repeated": lambda file, item: any(
         key(other.name) == key(item.name) and other.line < item.line for other in file.items
     ),

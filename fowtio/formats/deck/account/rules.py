@@ -34,10 +34,10 @@ opens
 
 A condition is a Python expression. `x` is the value, `exists` says whether it names a file,
 `differs` and `other_stiffness` whether that file has other contents than the one of blade 1, and
-other values apart from the mass,
-`repeated` whether an earlier line has the same name, and `has_controller` whether fowtio has the
-deck's controller. `on_floater` and `is_free` tell what a point, rod or body of MoorDyn is attached
-to. Other names are inputs, without their parentheses, of the same table row, the
+other values apart from the mass, `imbalance` is the relative difference of their static moments,
+`repeated` says whether an earlier line has the same name, and `has_controller` whether fowtio has
+the deck's controller. `on_floater` and `is_free` tell what a point, rod or body of MoorDyn is
+attached to. Other names are inputs, without their parentheses, of the same table row, the
 same file, or else the deck; absent ones are 0. Flags are 0 or 1, text is in lower case, and a list
 of numbers is its largest magnitude. `column.Name` is a whole column, and `given.Name` says whether
 the file has an input.

@@ -257,7 +257,7 @@ def _rotor(
         raise FormatError(deck.path, deck.line("TipRad"), expected, deck.text("TipRad"))
     x = _blade_nodes(deck)
     step = (tip_radius - hub_radius) / len(x)
-    read = _beam_mass if beams else _blade_mass
+    read = _beam_mass if beams else blade_mass
     density = {path: read(path, x, notes) for path in dict.fromkeys(blade_files)}
     blades = np.arange(1, len(blade_files) + 1)
     tip = np.array([deck.number(f"TipMass({k})", 0.0) for k in blades])
@@ -339,7 +339,7 @@ def _blade(
     )
 
 
-def _blade_mass(path: Path, x: np.ndarray, notes: list[Problem]) -> np.ndarray:
+def blade_mass(path: Path, x: np.ndarray, notes: list[Problem]) -> np.ndarray:
     """Return the mass per length [kg/m] of ElastoDyn's blade at fractions x of its length."""
     blade = read_input(path, BLADE)
     notes.extend(blade.notes)

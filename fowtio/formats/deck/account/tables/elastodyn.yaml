@@ -136,7 +136,11 @@ rows:
   also: true
   text: All blades have the mean mass. The static moment of the imbalance on a rotor at rest is missing,
     and so are its 1P loads with a rotor table or linearisations.
-- {<<: *imbalance, not_modelled: "BldFile({2,3})", when: CompElast != 2 and differs, opens: elastodyn_blade}
+- <<: *imbalance
+  not_modelled: BldFile({2,3})
+  when: CompElast != 2 and differs
+  minor: imbalance < 0.02
+  opens: elastodyn_blade
 - not_modelled: BldFile({2,3})
   when: CompElast != 2 and other_stiffness
   part: elastic blades
