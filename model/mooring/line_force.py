@@ -14,6 +14,7 @@ from model.dynamics.excitation import Excitation
 from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
 from model.dynamics.linalg import multiply_elementwise
 from model.dynamics.motion import Motion
+from model.dynamics.periodic_record import PeriodicRecord
 from model.mooring.coupling import PlatformLines, platform_lines, resolving_frequencies
 from model.mooring.dynamic import (
     Drag,
@@ -63,6 +64,12 @@ class DynamicMooring(Force):
         """Return the lines about their shapes at the mean drift offset of each load case."""
         return _LinearLines(self, excitation)
 
+    def in_time(
+        self, record: PeriodicRecord, position: np.ndarray, result: LineResponse
+    ) -> LinearTerms:
+        """Return the lines with the linearised drag of the sea state."""
+        return _terms(result.force @ at_frequencies(result.omega, record.grid.omega))
+
     def offsets(self, mean: np.ndarray, before: np.ndarray | None) -> np.ndarray:
         """Return the rounded offsets (b, d) of the line models; those within one step are kept."""
         step = OFFSET_STEP * self.system.length_scale
@@ -93,6 +100,12 @@ class DynamicMooring(Force):
             state = mooring_state(self.system, offset)
             known[key] = platform_lines(self.system, state, heading, grid)
         return known[key]
+
+
+def _terms(force: np.ndarray) -> LinearTerms:
+    """Return the terms of the force (..., p, g, n) on the lines; see `LineResponse`."""
+    by_motion, by_waves = np.split(np.moveaxis(force, -1, -3), [force.shape[-3]], axis=-1)
+    return LinearTerms(dynamic_stiffness=by_motion, excitation=-by_waves)
 
 
 @dataclass(frozen=True, eq=False)
@@ -147,9 +160,7 @@ class _LinearLines(LinearisedForce):
         self.fairleads = [legs.fairleads for legs in lines.legs.values()]
 
     def terms(self, coefficients: _LineCoefficients) -> LinearTerms:
-        force = force_on_platform(self.lines, coefficients.drag) @ self.interpolation
-        force, d = np.moveaxis(force, -1, 1), self.lines.motions
-        return LinearTerms(dynamic_stiffness=force[..., :d], excitation=-force[..., d:])
+        return _terms(force_on_platform(self.lines, coefficients.drag) @ self.interpolation)
 
     def update(self, motion: Motion, coefficients: _LineCoefficients | None) -> _LineCoefficients:
         self._follow(motion.mean)
