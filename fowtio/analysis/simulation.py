@@ -30,6 +30,7 @@ from model.loads.channels import (
     channel_transfer,
     join_outputs,
 )
+from model.mooring.line_force import DynamicMooring
 from model.system.response import system_forces
 from model.timeseries.large_motion import LargeRotations, StalledBlades
 from model.timeseries.wind_loads import (
@@ -250,7 +251,10 @@ def _channels(
     """Return the Fourier amplitudes (f, c) of the channels with their means."""
     grid, response = record.grid, result.response
     at_rest = np.zeros((len(response.dofs), len(grid.heading), len(grid.omega)), complex)
-    on_grid = replace(response, excitation=grid, motion=at_rest)
+    forces = dict(response.forces)
+    if (lines := response.lines) is not None:  # the record has their nonlinear drag itself
+        forces[DynamicMooring.name] = replace(lines, nonlinearity=np.ones_like(lines.nonlinearity))
+    on_grid = replace(response, excitation=grid, motion=at_rest, forces=forces)
     rows = record.at_harmonics(channel_rows(outputs, on_grid))
     amplitudes = (rows @ solved.motion[..., None])[..., 0]
     amplitudes += record.in_waves(channel_transfer(outputs, on_grid).transpose(2, 0, 1))

@@ -11,7 +11,7 @@ import numpy as np
 from model.dynamics import batch
 from model.dynamics.dofs import PLATFORM, Dofs
 from model.dynamics.excitation import Excitation
-from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
+from model.dynamics.force import Force, LinearisedForce, LinearTerms, NonlinearForce, relative_change
 from model.dynamics.linalg import multiply_elementwise
 from model.dynamics.motion import Motion
 from model.dynamics.periodic_record import PeriodicRecord
@@ -27,6 +27,7 @@ from model.mooring.dynamic import (
     interpolation_error,
     line_response,
 )
+from model.mooring.line_drag import QuadraticLineDrag
 from model.mooring.system import MooringSystem, mooring_state
 
 OFFSET_STEP = 5e-4  # of the water depth; load cases with the same rounded drift share a line model
@@ -66,9 +67,12 @@ class DynamicMooring(Force):
 
     def in_time(
         self, record: PeriodicRecord, position: np.ndarray, result: LineResponse
-    ) -> LinearTerms:
-        """Return the lines with the linearised drag of the sea state."""
-        return _terms(result.force @ at_frequencies(result.omega, record.grid.omega))
+    ) -> NonlinearForce:
+        """Return the lines at the mean offset of the sea state, with quadratic drag."""
+        assert result.offset is not None
+        lines = self._lines(result.offset, record.heading, record.grid.omega)
+        linear = _terms(result.force @ at_frequencies(result.omega, record.grid.omega))
+        return QuadraticLineDrag(lines, result.coefficients, record, linear)
 
     def offsets(self, mean: np.ndarray, before: np.ndarray | None) -> np.ndarray:
         """Return the rounded offsets (b, d) of the line models; those within one step are kept."""
@@ -175,7 +179,7 @@ class _LinearLines(LinearisedForce):
     def result(self, motion: Motion, coefficients: _LineCoefficients) -> LineResponse:
         lines, drive = self.lines, self._drive(motion)
         spectra = self._spectra(drive)
-        response = line_response(lines, spectra, coefficients.drag)
+        response = replace(line_response(lines, spectra, coefficients.drag), offset=self.offsets)
         if response.resolved:
             return response
         probed = np.moveaxis(drive @ in_probes(lines, self.omega).T, -1, 1)
