@@ -46,17 +46,11 @@ from model.turbine.structure.kinematics import ROOT_CHANNELS
 
 SHORTEST_PERIOD = 200.0  # s at full scale; shorter records do not resolve the wave spectrum
 _TRANSITION = 100.0  # s at full scale, from the end of given waves to their beginning
+_LONGEST_STEP = 0.5  # s at full scale, that resolves the response to waves
 _LARGE_ROTATION = 0.03  # rad; above this σ, the residual of the rotations is iterated
 _GOLDEN = (5**0.5 - 1) / 2  # its multiples cover the unit interval evenly
 # These forces stand for statistics of the nonlinear ones, or the record has its own.
-_SPECTRAL = (
-    ThirdOrderDrag,
-    MeanDrag,
-    DriftDamping,
-    SecondOrderWaves,
-    TurbulentWind,
-    RotorFeedback,
-)
+_SPECTRAL = (ThirdOrderDrag, MeanDrag, DriftDamping, SecondOrderWaves, TurbulentWind, RotorFeedback)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -78,7 +72,7 @@ class Realisation:
     within : float, optional
         Standard deviation of the wind speed within the disk in that wind [m/s].
     azimuth : (t,) array, optional
-        Of blade 1, continuous [rad]. By default it follows from the simulated rotor speed.
+        Of blade 1 [rad]. By default it follows from the simulated rotor speed.
     """
 
     count: int
@@ -93,7 +87,7 @@ class Realisation:
 
 
 def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, np.ndarray]:
-    """Return Wave1Elev, RotorWind about its mean, Azimuth and all channels (t,), in SI units.
+    """Return Wave1Elev, RotorWind about its mean, and all channels (t,), in SI units.
 
     The response is periodic. Unless the given waves and wind repeat, its beginning is therefore
     the response to their end, and must be discarded as a transient is.
@@ -109,12 +103,20 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
     wind = _wind(result, given, record, samples, rng)
     try:
         solved = solve_periodic(
-            _forces(result, wind), point.system.dofs, point.mean.offset, record, result.response.forces
+            _forces(result, wind),
+            point.system.dofs,
+            point.mean.offset,
+            record,
+            result.response.forces,
         )
     except ValueError as error:
         raise ModelError(f"{case_label(result.case)} cannot be simulated: {error}") from None
     outputs = join_outputs([point.outputs, point.cyclic])
-    amplitudes = [record.waves.sum(axis=1), wind.effective, _channels(result, outputs, record, solved)]
+    amplitudes = [
+        record.waves.sum(axis=1),
+        wind.effective,
+        _channels(result, outputs, record, solved),
+    ]
 
     # The histories have all harmonics, even if the time step does not resolve them.
     substeps = math.ceil(2 * len(record.omega) / samples)
@@ -143,7 +145,6 @@ def _samples_per_period(given: Realisation, time_scale: float) -> int:
         candidates = candidates[candidates < given.count]
         candidates = candidates[np.abs(series[candidates] - series[0]) <= tolerance]
         repeats = [np.abs(series[k:] - series[:-k]).max() <= tolerance for k in candidates]
-        # A single equal value is no evidence, unless it ends the record.
         candidates = candidates[np.array(repeats, dtype=bool)]
     if len(candidates):
         return candidates[0]
@@ -167,12 +168,15 @@ def _amplitudes(series: np.ndarray, samples: int, count: int) -> np.ndarray:
 def _wave_record(
     result: LoadCaseResult, given: Realisation, samples: int, rng: np.random.Generator
 ) -> PeriodicRecord:
-    """Return the waves up to the highest frequency of the result.
+    """Return the waves up to the highest frequency of the result and of the wind.
 
     As in OpenFAST, the amplitudes are those of the spectrum, and each harmonic has one heading.
     """
     sea, period = result.response.excitation, samples * given.step
-    omega = np.arange(0.0, sea.omega[-1], 2 * np.pi / period)
+    highest = min(sea.omega[-1], np.pi / WIND_STEP / result.model.time_scale)
+    if not result.case.wind_speed:  # the waves have no frequency that the series does not resolve
+        highest = min(highest, np.pi / min(given.step, _LONGEST_STEP * result.model.time_scale))
+    omega = np.arange(0.0, highest, 2 * np.pi / period)
     variance = fourier.spectral_amplitudes(omega, sea.omega, sea.wave_spectrum.T) ** 2
     elevation = np.sqrt(variance.sum(axis=1)) * fourier.random_phasors(rng, len(omega))
     if given.elevation is not None:
@@ -199,7 +203,9 @@ def _wind(
         # The last period is taken, because the rotor has left its initial state by then.
         last = np.arange(max(given.count - samples, 0), given.count)
         last = last[np.argsort(last % samples)]
-        azimuth = np.interp(record.time(WIND_STEP), last % samples * given.step, given.azimuth[last])
+        azimuth = np.interp(
+            record.time(WIND_STEP), last % samples * given.step, np.unwrap(given.azimuth)[last]
+        )
     if isinstance(turbine, AeroelasticTurbine) and turbine.locked:
         azimuth = np.full(len(record.time(WIND_STEP)), turbine.kinematics.azimuth[0])
 
@@ -207,7 +213,9 @@ def _wind(
         assert turbine.grid is not None
         sampled = WindOfField(turbine, record, azimuth)
         translations = turbine.dofs[:3]
-        sampled.shift = reindex(point.mean.offset, point.system.dofs, translations) - turbine.point[:3]
+        sampled.shift = (
+            reindex(point.mean.offset, point.system.dofs, translations) - turbine.point[:3]
+        )
         hub = (turbine.state.pose.apex[0] + sampled.shift) @ turbine.aerodynamic.air.wind.axes
         sampled.start = given.start
         sampled.field = given.field or random_field(
@@ -257,7 +265,9 @@ def _channels(
     on_grid = replace(response, excitation=grid, motion=at_rest, forces=forces)
     rows = record.at_harmonics(channel_rows(outputs, on_grid))
     amplitudes = (rows @ solved.motion[..., None])[..., 0]
-    amplitudes += record.in_waves(channel_transfer(outputs, on_grid).transpose(2, 0, 1))
+    amplitudes += record.in_waves(
+        channel_transfer(replace(outputs, lag=None), on_grid).transpose(2, 0, 1)
+    )
     about = about_mean(outputs, response)
     amplitudes[0] = 2 * about.mean + about.position @ (solved.motion[0] - 2 * response.offset)
     added = np.transpose(list(solved.channels.values()))

@@ -29,7 +29,7 @@ from model.dynamics.motion import as_real
 from model.dynamics.periodic_record import PeriodicRecord
 
 TOLERANCES = (3e-2, 3e-3)  # of the two passes: last correction of each motion over its size
-MAX_ITERATIONS = 300  # in each pass
+MAX_ITERATIONS = 80  # in each pass
 _NEGLIGIBLE = 1e-2  # of the largest motion of the same unit; in head waves, sway is rounding noise
 _DEPTH = 12  # earlier iterations that Anderson's method combines
 _MIXING = 0.5  # share of the remaining correction that is applied
@@ -97,11 +97,14 @@ def solve_periodic(
         return (receptance @ force[..., None])[..., 0]
 
     motion = response(excitation)
-    for number, tolerance in enumerate(TOLERANCES):
-        held = excitation + loads(motion, weak=True)
-        start = motion if number else response(held)
+    linear = motion
+    for tolerance in TOLERANCES:
+        before, linear = linear, response(excitation + loads(motion, weak=True))
         motion = _fixed_point(
-            lambda x, held=held: response(held + loads(x, weak=False)), start, dofs, tolerance
+            lambda x, linear=linear: linear + response(loads(x, weak=False)),
+            motion + linear - before,
+            dofs,
+            tolerance,
         )
     channels: dict[str, Any] = {}
     for part, residual in residuals.items():
@@ -152,9 +155,9 @@ def _fixed_point(
             products = changes @ changes.T
             # Tikhonov regularisation, because successive differences become parallel.
             products += 1e-8 * np.diag(np.diag(products))
-            motion = motion - np.tensordot(np.linalg.solve(products, changes @ correction), moves, 1)
-    import os
-    if os.environ.get("DBG"): print("   iterations", _, errors.max(), dofs[errors.argmax()])
+            motion = motion - np.tensordot(
+                np.linalg.solve(products, changes @ correction), moves, 1
+            )
     if not errors.max() <= tolerance:
         raise ValueError(
             f"the iteration does not converge: {dofs[errors.argmax()]} still changes by "

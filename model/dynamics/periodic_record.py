@@ -52,8 +52,9 @@ class PeriodicRecord:
         return calm(self.omega[1] * orders, list(self.heading))
 
     def time(self, step: float = FORCE_STEP) -> NDArray:
-        """Return the instants (t,) of one period, at most a full-scale step [s] apart."""
-        count = 2 * scipy.fft.next_fast_len(round(self.period / self.time_scale / step / 2), True)
+        """Return the instants (t,) of one period at a full-scale step [s], or the fewest needed."""
+        half = min(round(self.period / self.time_scale / step / 2), len(self.waves))
+        count = 2 * scipy.fft.next_fast_len(half, real=True)
         return np.linspace(0.0, self.period, count, endpoint=False)
 
     def series(self, amplitudes: NDArray, step: float = FORCE_STEP) -> NDArray:

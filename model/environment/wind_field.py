@@ -8,7 +8,7 @@ P. S. Veers, Three-dimensional wind simulation, SAND88-0152, 1988.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, partial
 
 import numpy as np
 import scipy
@@ -82,12 +82,12 @@ class WindField:
 
         The interpolation is linear, and the field continues with the values at its sides.
         """
-        x, y, z = position.T
-        moment = (time - x / self.mean_speed) % self.duration
+        x, y, z = np.moveaxis(position, -1, 0)
+        moment = (time - x.T / self.mean_speed).T % self.duration
         axes = (moment, self.time), (z, self.z), (y, self.y)
         index = np.array([(value - axis[0]) / (axis[1] - axis[0]) for value, axis in axes])
-        interpolated = scipy.ndimage.map_coordinates
-        return np.array([interpolated(c, index, order=1, mode="nearest") for c in self._components]).T
+        interpolated = partial(scipy.ndimage.map_coordinates, order=1, mode="nearest")
+        return np.stack([interpolated(values, index) for values in self._components], axis=-1)
 
 
 def random_field(
@@ -100,17 +100,18 @@ def random_field(
     count = 2 * scipy.fft.next_fast_len(round(period / grid.step / 2), True)
     omega = fourier.harmonics(count, period / count)[1:]
     spectra = np.vstack([wind_spectrum(wind, omega), side_spectra(wind, omega)])
+    sizes = np.sqrt(2 * omega[0] * spectra.T, dtype=np.float32)[..., None]
     lines = np.zeros((len(omega) + 1, 3, grid.size), dtype=np.complex64)
-    phase = 2 * np.pi * rng.random(lines[1:].shape, dtype=np.float32)
-    lines[1:] = np.sqrt(2 * omega[0] * spectra.T, dtype=np.float32)[..., None] * np.exp(1j * phase)
     distance = scipy.spatial.distance.cdist(grid.nodes, grid.nodes) * (wind.averaging == "rotor")
     levels = np.round(_RATES_PER_OCTAVE * np.log2(coherence_rate(wind, omega)))
     for level in np.unique(levels):
         coherence = np.exp(-(2 ** (level / _RATES_PER_OCTAVE)) * distance)
         factor = np.linalg.cholesky(coherence + 1e-9 * np.eye(grid.size))
         factor[np.abs(factor) < 1e-6] = 0.0  # products of tiny numbers are slow
-        band = 1 + np.flatnonzero(levels == level)
-        lines[band] = np.tensordot(lines[band], factor.astype(np.complex64), (2, 1))
+        band = np.flatnonzero(levels == level)
+        phase = 2 * np.pi * rng.random((len(band), *lines.shape[1:]), dtype=np.float32)
+        for part, wave in ((lines.real, np.cos), (lines.imag, np.sin)):
+            part[1 + band] = sizes[band] * np.tensordot(wave(phase), np.float32(factor), (2, 1))
     y, z = (np.unique(axis) for axis in (grid.nodes + hub[1:]).T)
     return WindField(
         time=np.linspace(0.0, period, count, endpoint=False),

@@ -65,10 +65,14 @@ class _LegsInRecord:
         self.band = slice(1, min(len(record.omega), len(record.time(_STEP)) // 2))
         self.omega = omega = record.omega[self.band]
         self.free = r = sum(legs.blocks)
-        self.nodes, self.virtual = (m.reshape(len(m), -1, m.shape[-1]) for m in (legs.motion, legs.virtual))
+        self.nodes, self.virtual = (
+            m.reshape(len(m), -1, m.shape[-1]) for m in (legs.motion, legs.virtual)
+        )
         drag = (legs.drag * coefficients).reshape(len(legs.drag), -1, 1)
         stiffness, damping, mass, *ropes = legs.matrices.swapaxes(0, 1)
-        impedance = polynomial([stiffness, damping + self.virtual.mT @ (drag * self.nodes), mass], omega)
+        impedance = polynomial(
+            [stiffness, damping + self.virtual.mT @ (drag * self.nodes), mass], omega
+        )
         stiffening = interpolate(omega, solved, legs.stiffening[..., : len(solved)], axis=-1)
         for rope, factor in zip(ropes, stiffening.swapaxes(0, 1), strict=True):
             impedance += rope[:, None] * factor[..., None, None]
@@ -107,7 +111,5 @@ class _LegsInRecord:
             self.residual += _RELAXATION * change
             if np.linalg.norm(change) * _RELAXATION <= _TOLERANCE * np.linalg.norm(self.residual):
                 added = self.by_shapes @ self._shapes(self.residual[..., :r])[..., None]
-                import os
-                if os.environ.get("DBG"): print("   lines",_, self.virtual.shape)
                 return (added[..., 0] - self.residual[..., r:]).swapaxes(0, 1)
         raise ValueError("the drag of the mooring lines does not converge")

@@ -11,7 +11,13 @@ import numpy as np
 from model.dynamics import batch
 from model.dynamics.dofs import PLATFORM, Dofs
 from model.dynamics.excitation import Excitation
-from model.dynamics.force import Force, LinearisedForce, LinearTerms, NonlinearForce, relative_change
+from model.dynamics.force import (
+    Force,
+    LinearisedForce,
+    LinearTerms,
+    NonlinearForce,
+    relative_change,
+)
 from model.dynamics.linalg import multiply_elementwise
 from model.dynamics.motion import Motion
 from model.dynamics.periodic_record import PeriodicRecord

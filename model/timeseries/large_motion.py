@@ -62,7 +62,9 @@ class LargeRotations(Force, NonlinearForce):
         self.dofs = turbine.dofs
         self.names = (*turbine.channels.names, "PtfmRoll", "PtfmPitch", "PtfmYaw")
         # Seven point masses have the inertia of the platform: two on each principal axis.
-        moments, axes = np.linalg.eigh(np.trace(platform.inertia) / 2 * np.eye(3) - platform.inertia)
+        moments, axes = np.linalg.eigh(
+            np.trace(platform.inertia) / 2 * np.eye(3) - platform.inertia
+        )
         self.platform_points = platform.centre + np.vstack([np.zeros(3), axes.T, -axes.T])
         self.platform_masses = np.r_[platform.mass - moments.sum(), moments / 2, moments / 2]
         self.state = state = _with_each_blade(turbine)

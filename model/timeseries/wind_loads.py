@@ -13,7 +13,7 @@ from model import fourier
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation
 from model.dynamics.force import Force, LinearTerms, NonlinearForce
-from model.dynamics.periodic_record import PeriodicRecord
+from model.dynamics.periodic_record import FORCE_STEP, PeriodicRecord
 from model.environment.wind_field import WindField
 from model.turbine.aeroelastic.turbine import AeroelasticTurbine
 from model.turbine.control.closed_loop import RotorInWind
@@ -52,17 +52,20 @@ class RecordedWind(Force, NonlinearForce):
         self.record = record
         self.dofs = turbine.dofs
         self.names = turbine.channels.names
-        self.time = record.time(WIND_STEP)
+        self.steps = iter((FORCE_STEP, WIND_STEP))  # the first pass needs only the slow motions
         self.given_azimuth = azimuth
         self.effective = np.zeros(len(record.omega), complex)
 
     def residual(self, motion: NDArray) -> NDArray:
         """Return the rows (f, q + c) of the turbine."""
-        self.azimuth = self.given_azimuth
-        if np.ndim(self.azimuth) == 0:
+        self.step = next(self.steps)
+        self.time = self.record.time(self.step)
+        if np.ndim(self.given_azimuth):
+            self.azimuth = np.interp(self.time, self.record.time(WIND_STEP), self.given_azimuth)
+        else:
             change = reindex(motion, self.dofs, ("rotor_speed",))[:, 0]
-            speed = self.turbine.matrices.rotor_speed + self.record.series(change, WIND_STEP)
-            self.azimuth += cumulative_trapezoid(speed, self.time, initial=0.0)
+            speed = self.turbine.matrices.rotor_speed + self.record.series(change, self.step)
+            self.azimuth = self.given_azimuth + cumulative_trapezoid(speed, self.time, initial=0.0)
         loads = self.turbulent(motion)
         if self.turbine.rotates:
             orders, amplitudes = self.turbine.periodic
@@ -124,7 +127,7 @@ class WindOfField(RecordedWind):
         """Return the rows (f, q + c) of the wind at the displaced rotor and tower."""
         turbine, record = self.turbine, self.record
         air, state = turbine.aerodynamic, turbine.state
-        displaced = record.series(motion @ turbine.columns[0].T, WIND_STEP)
+        displaced = record.series(motion @ turbine.columns[0].T, self.step)
 
         # The blades are interpolated between the azimuths of the kinematics.
         shares = turbine.kinematics.shares(self.azimuth)
@@ -145,8 +148,13 @@ class WindOfField(RecordedWind):
         blade = air.air.aerodynamics.blade
         variance = np.average(wind[..., 0].var(axis=(0, 1)), weights=blade.radius * blade.length)
         self.within = max(variance - (np.abs(self.effective[1:]) ** 2).sum() / 2, 0.0) ** 0.5
-        parts = (part[..., None] for part in (self.on_blades, lagged, tower, self.effective))
-        return turbine.wind_rows(record.omega, *parts)[..., 0]
+        resolved = slice(len(self.time) // 2)
+        parts = (
+            part[resolved, ..., None] for part in (self.on_blades, lagged, tower, self.effective)
+        )
+        rows = super().turbulent(motion)
+        rows[resolved] = turbine.wind_rows(record.omega[resolved], *parts)[..., 0]
+        return rows
 
     @cached_property
     def _weights(self) -> NDArray:
