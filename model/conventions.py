@@ -117,13 +117,10 @@ def rotation(vector: ArrayLike) -> NDArray:
     -------
     (..., 3, 3) array
     """
-    v = np.asarray(vector, dtype=float)
-    angle = np.linalg.norm(v, axis=-1)[..., None, None]
-    s = skew(v)
-    safe = np.where(angle > 1e-8, angle, 1.0)
-    first = np.where(angle > 1e-8, np.sin(safe) / safe, 1.0)
-    second = np.where(angle > 1e-8, (1 - np.cos(safe)) / safe**2, 0.5)
-    return np.eye(3) + first * s + second * (s @ s)
+    s = skew(np.asarray(vector, dtype=float))
+    half_turns = np.linalg.norm(vector, axis=-1)[..., None, None] / np.pi
+    # Rodrigues's formula, with sin(a) / a and (1 - cos a) / a² in forms that are finite at a = 0
+    return np.eye(3) + np.sinc(half_turns) * s + np.sinc(half_turns / 2) ** 2 / 2 * (s @ s)
 
 
 def rotation_rate(vector: ArrayLike) -> NDArray:
@@ -142,7 +139,7 @@ def rotation_rate(vector: ArrayLike) -> NDArray:
     angle = np.linalg.norm(v, axis=-1)[..., None, None]
     s = skew(v)
     safe = np.where(angle > 1e-4, angle, 1.0)
-    first = np.where(angle > 1e-4, (1 - np.cos(safe)) / safe**2, 0.5)
+    first = np.sinc(angle / np.pi / 2) ** 2 / 2  # (1 - cos a) / a²
     second = np.where(angle > 1e-4, (safe - np.sin(safe)) / safe**3, 1 / 6)
     return np.eye(3) + first * s + second * (s @ s)
 

@@ -212,10 +212,8 @@ def resonance_peak(omega, magnitude, centre, span: float = 0.25) -> tuple[np.nda
     height, frequency : (...) array
         Frequency in rad/s.
     """
-    omega, magnitude = (
-        np.asarray(omega, dtype=float),
-        np.maximum(np.asarray(magnitude, dtype=float), 1e-150),
-    )
+    omega = np.asarray(omega)
+    magnitude = np.maximum(magnitude, 1e-150, dtype=float)
     centre = np.asarray(centre, dtype=float)[..., None]
     inside = (omega > centre / (1 + span)) & (omega < centre * (1 + span))
     nearest = np.argmin(np.abs(np.log(omega / centre)), axis=-1)

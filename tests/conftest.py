@@ -183,10 +183,11 @@ def plate():
 
 
 @pytest.fixture
-def cli(monkeypatch, capsys):
+def cli(capsys):
     """Return a runner of the command line in this process; its result has code, out and err."""
     from fowtio.cli import main
 
+    monkeypatch = pytest.MonkeyPatch()  # it replaces no physics, so computed values stay valid
     # Otherwise progress lines appear on standard error when the machine is slow.
     monkeypatch.setattr("fowtio.report.terminal._FIRST_LINE", np.inf)
 
@@ -201,7 +202,8 @@ def cli(monkeypatch, capsys):
         out, err = capsys.readouterr()
         return SimpleNamespace(code=code, out=out, err=err)
 
-    return run
+    yield run
+    monkeypatch.undo()
 
 
 STUDY = """------- FOWTIO STUDY FILE ------------------------------------------------------

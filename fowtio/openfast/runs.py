@@ -228,9 +228,8 @@ def _libraries(
 ) -> tuple[NativeLibrary, ...]:
     """Return the libraries that the written input names; all but the controller need consent."""
     chosen = [controller.library] if controller else []
-    fields = [
-        file for file in run_folder.glob(WIND_FIELD) if not is_library(file)
-    ]  # slow to search
+    # A wind field is slow to search.
+    fields = [file for file in run_folder.glob(WIND_FIELD) if not is_library(file)]
     others = named_libraries(run_folder / MAIN, [*fields, *(c.path for c in chosen)])
     if controller is not None and controller.parameters is not None:
         known = {library.path.name for library in others}

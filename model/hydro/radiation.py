@@ -34,20 +34,16 @@ class RadiationConsistency:
     spread : (6, 6) array
         Its standard deviation over the frequencies.
     zero : (6, 6) array
-        Zero-frequency added mass that follows from `given_infinite` and the damping.
+        Zero-frequency added mass that follows from the infinite-frequency one and the damping.
     misfit : (6, 6) array
         Root mean square of the difference between added mass and what the damping implies, over
         that of the variation of the added mass; NaN where nothing radiates.
-    given_infinite, given_zero : (6, 6) array or None
-        Those of the data.
     """
 
     infinite: np.ndarray
     spread: np.ndarray
     zero: np.ndarray
     misfit: np.ndarray
-    given_infinite: np.ndarray | None
-    given_zero: np.ndarray | None
 
 
 def retardation_transform(hydro: HydroCoefficients, omega: np.ndarray) -> np.ndarray:
@@ -149,8 +145,6 @@ def radiation_consistency(hydro: HydroCoefficients) -> RadiationConsistency:
         spread=_deviation(weight, estimate, infinite),
         zero=reference + zero_added_mass_of_damping(hydro),
         misfit=np.where(radiates, gap / np.where(radiates, change, 1.0), np.nan),
-        given_infinite=given,
-        given_zero=hydro.added_mass_zero,
     )
 
 

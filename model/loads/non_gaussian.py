@@ -78,7 +78,7 @@ def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.n
         covariance = response.covariance[..., None, :, :]
         slope = about.position[..., curved, :, None]
         spread = outputs.curvature[..., curved, :, :] @ covariance
-        linear = (covariance @ slope).swapaxes(-2, -1)
+        linear = (covariance @ slope).mT
         square = spread @ spread
         bent = outputs.curvature[..., curved, :, :] @ (covariance @ slope)
         third[..., curved] = 3 * (linear @ bent)[..., 0, 0] + _trace(square, spread)
@@ -197,4 +197,4 @@ def _nearest(omega: np.ndarray, wanted: np.ndarray) -> np.ndarray:
 
 def _trace(one: np.ndarray, other: np.ndarray) -> np.ndarray:
     """Return the real part of the trace (...) of products of matrices."""
-    return (one * other.swapaxes(-2, -1)).sum(axis=(-2, -1)).real
+    return (one * other.mT).sum(axis=(-2, -1)).real

@@ -46,11 +46,9 @@ def rotating_loads(
     turbine: LinearTurbine, outputs: LinearOutputs, cyclic: LinearOutputs, response: Response
 ) -> RotatingLoads:
     """Return the rotating parts of channels, given the `CYCLIC_ROWS` as channels."""
-    omega, speed, orders = (
-        response.excitation.omega,
-        turbine.matrices.rotor_speed,
-        turbine.periodic[0],
-    )
+    omega = response.excitation.omega
+    speed = turbine.matrices.rotor_speed
+    orders = turbine.periodic[0]
     every = np.arange(1, orders[-1] + 2)
     weights = _line_weights(omega, every * abs(speed), every * turbine.speed_std)
     fixed, parts = _periodic_response(turbine, (outputs, cyclic), response, weights[orders - 1])
@@ -69,15 +67,13 @@ def rotating_loads(
         both = response_spectra(channels, response)
         cross = channels.transfer[..., ::2, :, :].conj() * channels.transfer[..., 1::2, :, :]
         cross = cross.imag * response.excitation.stacked(cross.shape[-2])[..., None, :, :]
-        half, cross = (
-            (both[..., ::2] + both[..., 1::2]) / 4,
-            cross.sum(axis=-2).swapaxes(-1, -2) / 2,
-        )
+        half = (both[..., ::2] + both[..., 1::2]) / 4
+        cross = cross.sum(axis=-2).mT / 2
         spectra[..., roots] = _shift(omega, speed) @ (half + cross) + _shift(omega, -speed) @ (
             half - cross
         )
     variance = np.abs(amplitude) ** 2 / 2 * (speed != 0)
-    lines = (variance @ (weights / integration_weights(omega))).swapaxes(-1, -2)
+    lines = (variance @ (weights / integration_weights(omega))).mT
     return RotatingLoads(
         np.maximum(spectra, 0.0),
         Harmonics(fundamental=speed, orders=every, amplitude=amplitude),

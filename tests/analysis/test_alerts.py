@@ -123,9 +123,10 @@ def test_seas_break(period, steepness):
 
 
 @pytest.mark.parametrize(
-    ("frequency", "codes"), [(2.0, {"added_mass", "kramers_kronig"}), (4.0, set())]
+    ("frequency", "volume", "codes"),
+    [(2.0, 14e3, {"added_mass", "kramers_kronig"}), (4.0, 14e3, set()), (4.0, 1e3, set())],
 )
-def test_irregular_frequencies_count_where_waves_are(oc4, frequency, codes):
+def test_irregular_frequencies_count_where_waves_are(oc4, frequency, volume, codes):
     """An undamped oscillator in the water, as irregular frequencies and moonpools have it."""
     old = oc4.model.hydro
     omega = np.linspace(0.05, 5.0, 100) + 0.01
@@ -133,7 +134,7 @@ def test_irregular_frequencies_count_where_waves_are(oc4, frequency, codes):
     added = old.added_mass[at]
     added[:, 2, 2] += 0.02 * added[0, 2, 2] / (1 - (omega / frequency) ** 2)
     data = {"added_mass": added, "radiation_damping": old.radiation_damping[at]}
-    hydro = replace(old, omega=omega, excitation=old.excitation[:, at], **data)
+    hydro = replace(old, omega=omega, excitation=old.excitation[:, at], volume=volume, **data)
     found = run_checks("input", (replace(oc4.model, hydro=hydro),), ())
     assert {"added_mass", "kramers_kronig"} & {a.code for a in found} == codes
 

@@ -49,10 +49,11 @@ def tlp():
             pytest.param(
                 f"scorecard/{name}/study",
                 "high" if "taut" in name else "low high storm",
-                marks=() if name == "semi_15mw" else pytest.mark.slow,
+                marks=pytest.mark.slow,
             )
             for name in SCORECARD
         ),
+        ("scorecard/semi_15mw/study", "high"),
     ],
 )
 def test_four_times_the_frequencies(study, names):

@@ -179,6 +179,7 @@ def test_a_poor_decay_neither_passes_nor_calibrates(oc4, study, tmp_path):
         fowtio.calibrate(replace(fowtio.load(study("")), decays=(decay,)))
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     "seed", [1, *(pytest.param(k, marks=pytest.mark.slow) for k in range(2, 7))]
 )

@@ -149,6 +149,16 @@ def test_three_blades_have_their_mean(fst):
     assert any("imbalance" in item.effect for item in deck.not_modelled)
 
 
+@pytest.mark.parametrize(("factor", "minor"), [(1.01, True), (1.05, False)])
+def test_a_small_imbalance_is_a_note(fst, factor, minor):
+    other = fst.parent / "Blade2.dat"
+    shutil.copy(fst.parent / "ElastoDyn_Blade.dat", other)
+    samples.set_value(other, "AdjBlMs", str(1.04536 * factor))  # that of the embedded blade
+    samples.set_value(fst.parent / "ElastoDyn.dat", "BldFile(2)", '"Blade2.dat"')
+    (entry,) = (e for e in fowtio.build(fst).source.inputs if "imbalance" in e.effect)
+    assert entry.minor == minor
+
+
 def test_blades_of_beamdyn_have_its_mass(fst):
     builder.beamdyn(fst.parent, 300.0)
     samples.set_value(fst, "CompElast", "2")

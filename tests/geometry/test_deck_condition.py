@@ -2,15 +2,17 @@
 
 import shutil
 import subprocess
-from dataclasses import asdict
+from dataclasses import asdict, replace
 
 import numpy as np
 import pytest
 from deck_variants import VARIANTS, change, each_blade, write_deck
 
 import fowtio
+from fowtio.analysis.load_case_points import assemble_model
 from fowtio.formats.deck.deck import read_deck
 from fowtio.openfast.turbsim import turbsim_input
+from fowtio.results.checks import assembly_alerts
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.from_deck import write_deck_study
 from fowtio.study.study_file import load
@@ -110,6 +112,15 @@ def test_unsteady_or_unreadable_wind_is_reported(tmp_path, text, message):
     path = wind_deck(tmp_path, "uniform")
     (tmp_path / "uniform.wnd").write_text(text)
     assert message in load_case(path)[1][0].message
+
+
+def test_an_unreadable_wind_concerns_only_the_load_case_of_the_deck(tmp_path):
+    path = wind_deck(tmp_path, "uniform")
+    (tmp_path / "uniform.wnd").write_text("0 8 0")
+    model = fowtio.build(path)
+    for name, expected in (("deck", True), ("own", False)):
+        points = assemble_model(model, [replace(model.cases[0], name=name)], fowtio.Settings())
+        assert ("deck_condition" in [alert.code for alert in assembly_alerts(points)]) is expected
 
 
 @pytest.mark.parametrize(

@@ -118,11 +118,12 @@ def test_embedded_hull_agrees_with_itself(oc4):
     damping within 0.3 % of the one that was solved for, zero-frequency within 0.3 % but in heave,
     whose added mass has no limit in water of finite depth.
     """
-    found = radiation_consistency(oc4.model.hydro)
+    hydro = oc4.model.hydro
+    found = radiation_consistency(hydro)
     for k in range(6):
-        assert np.isclose(found.infinite[k, k], found.given_infinite[k, k], rtol=3e-3)
+        assert np.isclose(found.infinite[k, k], hydro.added_mass_infinite[k, k], rtol=3e-3)
         if k != 2:
-            assert np.isclose(found.zero[k, k], found.given_zero[k, k], rtol=3e-3)
+            assert np.isclose(found.zero[k, k], hydro.added_mass_zero[k, k], rtol=3e-3)
         assert found.misfit[k, k] < 0.05
     pairs = np.isfinite(found.misfit) & (np.tri(6).T > 0)
     assert pairs.sum() == 8  # six motions, surge with pitch, sway with roll

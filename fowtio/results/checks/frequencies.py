@@ -88,7 +88,7 @@ def _peaks_resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if found:
         yield (
             f"The frequency grid does not resolve a peak in {item.case.name!r} "
-            f"({', '.join(found[:3])}). The statistics of all channels with this peak are unreliable."
+            f"({', '.join(found[:3])}). The statistics of all channels with it are unreliable."
         )
     if found and item.response.failure:
         yield f"With that peak in {item.case.name!r}, {item.response.failure}."

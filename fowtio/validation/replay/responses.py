@@ -167,7 +167,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
             magnitude=same_waves.rao,
             smoothed=smoothed,
             unsmoothed=unsmoothed,
-            phase=_phase(model),
+            phase=np.angle(model.at_estimate(to_wave)),
             coherence=model.coherence,
         ),
         spectrum=spectrum,
@@ -428,10 +428,6 @@ def _incoherent_rao(model: TransferModel) -> np.ndarray:
     waves = model.through_window(model.waves[model.main_heading][:, None])
     with np.errstate(divide="ignore", invalid="ignore"):
         return np.sqrt(model.through_window(model.incoherent_in_waves) / waves)
-
-
-def _phase(model: TransferModel) -> np.ndarray:
-    return np.angle(model.at_estimate(model.to_wave[model.main_heading]))
 
 
 def _driven(record: np.ndarray, transfer: np.ndarray, model: TransferModel, records: Records):

@@ -295,9 +295,9 @@ def _of_blades(file: _File, item: Item, read: Callable[[Path], Any]) -> set[Any]
 
 
 def _static_moment(blade: Path) -> float:
-    """Return the first moment of the mass of a blade of unit length."""
+    """Return the first moment of the mass of a blade, apart from a factor."""
     span = np.linspace(0.0, 1.0)
-    return span @ blade_mass(blade, span, []) / len(span)
+    return span @ blade_mass(blade, span, [])
 
 
 def _elastic_values(blade: Path) -> Hashable:

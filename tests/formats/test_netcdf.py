@@ -1,0 +1,18 @@
+"""The netCDF writer against xarray's reader."""
+
+import numpy as np
+import xarray as xr
+
+from fowtio.formats.netcdf import write_dataset
+
+
+def test_every_kind_of_variable_is_read_back(tmp_path):
+    """One dimension has no coordinate, and one coordinate has a row for each case."""
+    table = ("case", "frequency"), np.arange(6.0).reshape(2, 3), {"units": "m"}
+    data = xr.Dataset(
+        {"psd": table, "scalar": 1.5, "empty": ("design", np.zeros(0, "U1"))},
+        coords={"frequency": table, "channel": ["T[1]", "Längs"], "unit": ("channel", ["N", "m"])},
+        attrs={"title": "Fähre", "count": 3},
+    )
+    path = write_dataset(tmp_path / "data.nc", data)
+    xr.testing.assert_identical(xr.load_dataset(path, engine="h5netcdf"), data)
