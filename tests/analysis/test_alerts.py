@@ -123,10 +123,9 @@ def test_seas_break(period, steepness):
 
 
 @pytest.mark.parametrize(
-    ("frequency", "volume", "codes"),
-    [(2.0, 14e3, {"added_mass", "kramers_kronig"}), (4.0, 14e3, set()), (4.0, 1e3, set())],
+    ("frequency", "codes"), [(2.0, {"added_mass", "kramers_kronig"}), (4.0, set())]
 )
-def test_irregular_frequencies_count_where_waves_are(oc4, frequency, volume, codes):
+def test_irregular_frequencies_count_where_waves_are(oc4, frequency, codes):
     """An undamped oscillator in the water, as irregular frequencies and moonpools have it."""
     old = oc4.model.hydro
     omega = np.linspace(0.05, 5.0, 100) + 0.01
@@ -134,9 +133,12 @@ def test_irregular_frequencies_count_where_waves_are(oc4, frequency, volume, cod
     added = old.added_mass[at]
     added[:, 2, 2] += 0.02 * added[0, 2, 2] / (1 - (omega / frequency) ** 2)
     data = {"added_mass": added, "radiation_damping": old.radiation_damping[at]}
-    hydro = replace(old, omega=omega, excitation=old.excitation[:, at], volume=volume, **data)
+    hydro = replace(old, omega=omega, excitation=old.excitation[:, at], **data)
     found = run_checks("input", (replace(oc4.model, hydro=hydro),), ())
     assert {"added_mass", "kramers_kronig"} & {a.code for a in found} == codes
+    # The sea has no shorter waves for a smaller hull, unless the whole turbine is a scale model.
+    small = run_checks("input", (replace(oc4.model, hydro=replace(hydro, volume=2e3)),), ())
+    assert ("kramers_kronig" in {a.code for a in small}) == bool(codes)
 
 
 def test_moorings_of_another_depth(trial):
