@@ -72,4 +72,14 @@ def _check_model_package() -> None:
         )
 
 
+def _keep_freed_memory() -> None:
+    """Let glibc reuse the memory of large arrays, which otherwise costs a page fault per 4 kB.
+
+    It serves blocks from its heap up to the size of the largest one that was freed (mallopt(3),
+    M_MMAP_THRESHOLD). The pages of this block are never touched.
+    """
+    bytes(31 * 2**20)
+
+
 _check_model_package()
+_keep_freed_memory()

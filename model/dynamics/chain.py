@@ -115,4 +115,4 @@ class Elimination:
 
 
 def _adjoint(matrices: np.ndarray) -> np.ndarray:
-    return matrices.conj().swapaxes(-1, -2)
+    return matrices.conj().mT

@@ -115,7 +115,7 @@ class Solution:
         numbers = as_real(np.ascontiguousarray(spectra).reshape(*spectra.shape[:-2], -1))
         incoherent = (weights.astype(numbers.dtype) @ numbers)[..., ::2]
         incoherent = incoherent.reshape(*spectra.shape[:-3], *spectra.shape[-2:])
-        return motion @ motion.swapaxes(-2, -1) + incoherent
+        return motion @ motion.mT + incoherent
 
     @cached_property
     def dynamic_stiffness(self) -> np.ndarray:

@@ -115,7 +115,7 @@ def wave_force_on(
             part = slice(start, start + count)
             field = wave_kinematics(shifted[part], k[part], depth, elements.position, angle)
             head = field.pressure_head
-            acceleration = field.acceleration.swapaxes(-1, -2).reshape(-1, head.shape[-1])
+            acceleration = field.acceleration.mT.reshape(-1, head.shape[-1])
             out[row, part] = (from_acceleration @ acceleration + from_pressure @ head).T
             if elements.diffracting is not None:
                 mass = np.einsum("sai,sab->isb", motion, elements.diffracting).reshape(6, -1)

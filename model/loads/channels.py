@@ -457,7 +457,7 @@ def incoherent_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray
         pairs = rows[j][..., i] * rows[k][..., m] + mirrored
         used = np.atleast_2d(pairs.any(axis=-1)).any(axis=0)
         factor = (1, 2, -2)[k - j] * omega ** (j + k)
-        out[..., used] += factor * (parts[(k - j) % 2] @ pairs[..., used, :].swapaxes(-1, -2))
+        out[..., used] += factor * (parts[(k - j) % 2] @ pairs[..., used, :].mT)
     if dynamic := dynamic_channels(outputs, response):
         selected = outputs.select([outputs.names[k] for k in dynamic])
         out[..., dynamic] = incoherent_by_rows(selected, response)
@@ -502,7 +502,7 @@ def spectra_by_cause(
     for k in range(transfer.shape[-2]):  # one input at a time stays in the processor's cache
         to_input = transfer[..., k, :]
         parts[int(k >= m)] += (to_input.real**2 + to_input.imag**2) * spectra[..., k, None, :]
-    waves, wind = parts.swapaxes(-2, -1)
+    waves, wind = parts.mT
     return waves + channels.incoherent, wind + channels.turning
 
 

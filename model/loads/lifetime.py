@@ -53,9 +53,9 @@ def _moments(outputs: LinearOutputs, response: Response, spectra: np.ndarray) ->
     transfer, omega = channel_transfer(outputs, response), response.excitation.omega
     power = (transfer.real**2 + transfer.imag**2).reshape(*transfer.shape[:-2], -1)
     energy = spectra[..., None, :, :] * _orders(omega)[:, None]
-    out = power @ energy.reshape(*energy.shape[:-2], -1).swapaxes(-2, -1)
+    out = power @ energy.reshape(*energy.shape[:-2], -1).mT
     if np.any(response.incoherent):
-        out += _incoherent_moments(outputs, response).swapaxes(-2, -1)
+        out += _incoherent_moments(outputs, response).mT
     return out
 
 

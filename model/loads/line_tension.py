@@ -225,4 +225,4 @@ def _cross_spectra(per_drive: np.ndarray, response: Response) -> np.ndarray:
             :, indices[:, None], indices
         ]
     rows = np.moveaxis(per_drive, -1, -3)
-    return np.moveaxis((rows @ spectra @ rows.conj().swapaxes(-1, -2)).real, -3, -1)
+    return np.moveaxis((rows @ spectra @ rows.conj().mT).real, -3, -1)

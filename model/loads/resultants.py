@@ -117,7 +117,7 @@ def directional_factors(
     """
     counted = counted_directions(cross_moments)
     m1 = np.einsum("...ki,...ij,...kj->...k", counted, cross_moments[..., 1, :, :], counted)
-    cosine = rows / np.linalg.norm(rows, axis=-1, keepdims=True) @ counted.swapaxes(-1, -2)
+    cosine = rows / np.linalg.norm(rows, axis=-1, keepdims=True) @ counted.mT
     weight = np.maximum(m1, 1e-200)[..., None, :] / np.maximum(1 - cosine**2, 1e-12)
     return (weight * factors[..., None, :]).sum(axis=-1) / weight.sum(axis=-1)
 

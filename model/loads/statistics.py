@@ -297,7 +297,7 @@ def statistics(
     # Spectral moments. Unless cycles are counted, they need no spectrum of each channel.
     by_rotation = np.zeros((len(rows), len(omega)))
     if rotating is not None:
-        by_rotation = rows**2 @ rotating.spectra.swapaxes(-1, -2)
+        by_rotation = rows**2 @ rotating.spectra.mT
     if counted and spectra is None:
         spectra = channel_spectra(extended, response)
     if spectra is None:
@@ -363,7 +363,7 @@ def channel_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
     if response.motion.ndim > 3 and outputs.mean.ndim == 1:
         parts = [response.take(slice(k, k + size)) for k in range(0, len(response.motion), size)]
     spectra = [response_spectra(channel_response(outputs, part), part) for part in parts]
-    return np.concatenate(spectra).swapaxes(-1, -2)
+    return np.concatenate(spectra).mT
 
 
 def with_periodic(random: Statistics, periodic: Harmonics | None) -> Statistics:

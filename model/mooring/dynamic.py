@@ -127,7 +127,7 @@ def line_response(
     return LineResponse(
         omega=lines.omega,
         force=force,
-        tension=tension.swapaxes(-1, -2),
+        tension=tension.mT,
         nonlinearity=_nonlinearity(lines, *both, spectra[0]),
         coefficients=coefficients,
         error=np.zeros(len(force)),
@@ -150,9 +150,9 @@ def interpolation_error(
     """
     tension, at = response.tension, slice(len(lines.omega), None)
     exact = _variances(lines, _end_loads(lines, response.coefficients, at)[1], probed)
-    between = (tension @ at_frequencies(lines.omega, lines.probes)).swapaxes(-1, -2)
+    between = (tension @ at_frequencies(lines.omega, lines.probes)).mT
     difference = np.abs(_variances(lines, between, probed) - exact)
-    whole = _variances(lines, tension[..., lines.bands].swapaxes(-1, -2), spectra)
+    whole = _variances(lines, tension[..., lines.bands].mT, spectra)
     difference = difference @ lines.probes[:, None] ** _MOMENTS
     whole = whole @ lines.omega[lines.bands, None] ** _MOMENTS
     whole = np.maximum(whole, _MINOR**2 * whole.max(axis=(1, 2), keepdims=True))
@@ -214,9 +214,7 @@ def converged_drag(
         imposed = legs.per_drive(
             np.tile(np.eye(legs.motion.shape[-1] - sum(legs.blocks)), (len(at), 1, 1)), at
         )
-        rates = (imposed @ spectra[1][:, None] @ imposed.conj().swapaxes(-1, -2)).astype(
-            np.complex64
-        )
+        rates = (imposed @ spectra[1][:, None] @ imposed.conj().mT).astype(np.complex64)
         drag = (
             np.full((len(rates), *legs.drag.shape[1:]), speed)
             if coefficients is None
@@ -253,7 +251,7 @@ def _transfer(
     r, f, (rows, columns) = sum(legs.blocks), legs.fairleads.shape[2], legs.matrices.shape[-2:]
     kind, d = np.result_type(omega, np.complex64), columns - r
     virtual, nodes = (m.reshape(*m.shape[:2], -1, m.shape[-1]) for m in (legs.virtual, legs.motion))
-    drag = (virtual.swapaxes(-1, -2) * (legs.drag * coefficients).reshape(*items, 1, -1)) @ nodes
+    drag = (virtual.mT * (legs.drag * coefficients).reshape(*items, 1, -1)) @ nodes
     stiffness, damping, mass, *ropes = legs.matrices.transpose(2, 3, 4, 0, 1)[..., None]
     damping = damping + drag.transpose(2, 3, 0, 1)[..., None]
 
@@ -303,7 +301,7 @@ def _coefficients(legs: Legs, motion: np.ndarray, rates: np.ndarray) -> np.ndarr
         turned = np.moveaxis(a, 2, 3)
         return as_real(np.ascontiguousarray(turned).reshape(*turned.shape[:3], -1))
 
-    velocity = side_by_side(motion @ rates) @ side_by_side(motion).swapaxes(-1, -2)
+    velocity = side_by_side(motion @ rates) @ side_by_side(motion).mT
     normal, across, along = np.moveaxis(legs.motion, -3, 0)
     covariance = np.empty((*velocity.shape[:2], normal.shape[-2], 2, 2))
     pairs = {(0, 0): (normal, normal), (0, 1): (normal, across), (1, 1): (across, across)}
@@ -311,7 +309,7 @@ def _coefficients(legs: Legs, motion: np.ndarray, rates: np.ndarray) -> np.ndarr
         covariance[..., i, j] = covariance[..., j, i] = ((one @ velocity) * other).sum(axis=-1)
     for k in (0, 1):
         np.maximum(covariance[..., k, k], _STILL, out=covariance[..., k, k])
-    flow = np.broadcast_to(legs.flow.swapaxes(-1, -2), (*covariance.shape[:3], 3))
+    flow = np.broadcast_to(legs.flow.mT, (*covariance.shape[:3], 3))
     linear = (
         mean_flow_coefficients(covariance, flow[..., :2])
         if flow.any()

@@ -210,7 +210,7 @@ def _catenaries(system, ends, resting, strain, stiffness, start) -> Spans:
 
 def _end_forces(pull, basis):
     """Return forces on the ends (..., l, 2, 3) from tension components (2, 2, ..., l) by end."""
-    return np.moveaxis(pull, (0, 1), (-1, -2)) * [[1], [-1]] @ basis[..., :2].swapaxes(-1, -2)
+    return np.moveaxis(pull, (0, 1), (-1, -2)) * [[1], [-1]] @ basis[..., :2].mT
 
 
 def _gradient(lines, basis, rise):
@@ -219,7 +219,7 @@ def _gradient(lines, basis, rise):
     local[..., 0, :2, :2], local[..., 1, :2, :2] = lines.anchor_stiffness, -lines.stiffness
     local[..., 0, 2, 2], local[..., 1, 2, 2] = lines.anchor_lateral, -lines.lateral
     axes = basis[..., None, :, :]
-    by_span = (axes @ local @ axes.swapaxes(-1, -2)).reshape(*rise.shape, 6, 3)
+    by_span = (axes @ local @ axes.mT).reshape(*rise.shape, 6, 3)
     out = np.concatenate([-by_span, by_span], axis=-1)
     if lines.clearance_stiffness is not None:
         pull = np.moveaxis(lines.clearance_stiffness, -1, 0)[np.array([[2, 0], [3, 1]])]

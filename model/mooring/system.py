@@ -209,7 +209,7 @@ def point_rotations(system: MooringSystem, position: NDArray) -> NDArray:
     out = np.array(np.broadcast_to(np.eye(3), (*position.shape, 3)))
     for body in system.bodies:
         now, first = _arms(position, body), _arms(system.position, body)
-        left, _, right = np.linalg.svd(now.swapaxes(-1, -2) @ first)  # Kabsch's method
+        left, _, right = np.linalg.svd(now.mT @ first)  # Kabsch's method
         left[..., 2] *= np.linalg.det(left @ right)[..., None]
         out[..., body, :, :] = (left @ right)[..., None, :, :]
     return out
@@ -287,7 +287,7 @@ def _moved(system, position, step):
     out[..., single, :] += step[..., : 3 * len(single)].reshape(*step.shape[:-1], len(single), 3)
     for body, k, size in _body_coordinates(system):
         arms, turn = _arms(position, body), rotation(step[..., k + 3 : k + 6] / size)
-        out[..., body, :] += step[..., None, k : k + 3] + arms @ turn.swapaxes(-1, -2) - arms
+        out[..., body, :] += step[..., None, k : k + 3] + arms @ turn.mT - arms
     return out
 
 
@@ -409,17 +409,17 @@ def _free_stiffness(system, position, motion, normal, force, rate):
     The free coordinates are the last of the n, by which the forces on the points have their rates.
     """
     f, rows = motion.shape[-1], motion.reshape(*motion.shape[:-3], -1, motion.shape[-1])
-    out = -rows.swapaxes(-1, -2) @ rate.reshape(*rows.shape[:-1], -1)
+    out = -rows.mT @ rate.reshape(*rows.shape[:-1], -1)
     of_points, pressed = out[..., -f:], (normal[..., None] * motion).sum(axis=-2)
-    of_points += _seat(system) * pressed.swapaxes(-1, -2) @ pressed
+    of_points += _seat(system) * pressed.mT @ pressed
     for body, k, size in _body_coordinates(system):
         lever = skew(_arms(position, body)) / size
         turning = (skew(force[..., body, :]) @ lever).sum(axis=-3) / size
-        moment, axes = np.linalg.eigh((lever.swapaxes(-1, -2) @ lever).sum(axis=-3))
+        moment, axes = np.linalg.eigh((lever.mT @ lever).sum(axis=-3))
         idle = axes * (moment < 1e-9)[..., None, :]  # turning a rod about its axis moves no point
         block = of_points[..., k + 3 : k + 6, k + 3 : k + 6]
-        block += _seat(system) * idle @ idle.swapaxes(-1, -2)
-        block -= (turning + turning.swapaxes(-1, -2)) / 2  # it is symmetric in equilibrium
+        block += _seat(system) * idle @ idle.mT
+        block -= (turning + turning.mT) / 2  # it is symmetric in equilibrium
     return out
 
 
@@ -521,7 +521,7 @@ def _assemble(system, offset, arm, motion, position, spans: Spans, normal):
 
 def _on_floaters(system, force, moment):
     """Return the sums (..., 6 m, n) of forces and moments (..., v, 3, n) at the vessel points."""
-    back, floater = system.vessel_axes.swapaxes(-1, -2), _floaters(system)
+    back, floater = system.vessel_axes.mT, _floaters(system)
     both = np.concatenate([back @ force, back @ moment], axis=-2)
     by_floater = [
         both[..., floater == k, :, :].sum(axis=-3) for k in range(len(system.floater_origin))

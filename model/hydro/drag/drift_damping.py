@@ -172,7 +172,7 @@ class DriftDrag:
         """Force (..., k, k, p) per product of two wave amplitudes [N/m², N m/m²]."""
         pushes = self.slow[..., None] * self.force[..., None, :]
         k, p = pushes.shape[-2:]
-        half = self.waves.swapaxes(-1, -2) @ pushes.reshape(*pushes.shape[:-2], k * p)
+        half = self.waves.mT @ pushes.reshape(*pushes.shape[:-2], k * p)
         half = half.reshape(*half.shape[:-1], k, p)
         return half + half.conj().swapaxes(-3, -2)
 

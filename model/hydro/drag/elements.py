@@ -192,7 +192,7 @@ def mean_flow_coefficients(covariance: NDArray, mean: NDArray) -> NDArray:
     n, steady, width = _projections(covariance, mean)
     ratio = steady / np.maximum(width, 1e-100)
     speed = width * np.exp(-(ratio**2)) / np.sqrt(np.pi) + steady * erf(ratio)
-    return 3 * np.pi / 4 * (n * (_WEIGHTS * speed)[..., None, :]) @ n.swapaxes(-1, -2)
+    return 3 * np.pi / 4 * (n * (_WEIGHTS * speed)[..., None, :]) @ n.mT
 
 
 def mean_drag_increase(covariance: NDArray, mean: NDArray) -> NDArray:

@@ -31,7 +31,7 @@ from model.frequencies import cached_by_grid
 from model.turbine.aeroelastic.aerodynamics import AerodynamicLoads, Airflow
 from model.turbine.aeroelastic.lag import Lag
 from model.turbine.aeroelastic.stability import blade_damping
-from model.turbine.aeroelastic.turbulence import TurbulentLoads
+from model.turbine.aeroelastic.turbulence import TurbulentLoads, wind_weights
 from model.turbine.control.response import ROTOR_SIGNALS, NacelleMotion
 from model.turbine.structure.channels import TurbineChannels, turbine_channels
 from model.turbine.structure.interface import LinearTurbine
@@ -490,8 +490,9 @@ class AeroelasticTurbine(LinearTurbine):
         if not self.aerodynamic.air.operating:
             effective = None
         sums = None if self._lag is None else self._lag.weights
+        weights = wind_weights(self.aerodynamic, effective, needed, sums)
         return TurbulentLoads(
-            self.aerodynamic, self.turbulence, self.grid, effective, needed, self.speed_std, sums
+            self.aerodynamic, self.turbulence, self.grid, weights, needed, self.speed_std
         )
 
     @cached_by_grid

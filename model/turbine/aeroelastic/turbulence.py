@@ -43,15 +43,12 @@ class TurbulentLoads:
 
     Parameters
     ----------
-    effective : (p,) array or None
-        The rotor-effective wind speed per unit of the rows of the blades; None for the mean over
-        the disk.
+    on_blades : (a, e, 4 + p + w, 3) array
+        The `wind_weights`.
     needed : (p,) bool array
         The rows whose spectra the inputs must reproduce.
     speed_std : float
         Standard deviation of the rotor speed, which widens the harmonics [rad/s].
-    sums : (a, e, w, 2) array or None
-        `Lag.weights`. Their sums of the flow follow the rows of the blades.
     """
 
     def __init__(
@@ -59,10 +56,9 @@ class TurbulentLoads:
         loads: AerodynamicLoads,
         wind: WindState,
         grid: WindGrid,
-        effective: NDArray | None,
+        on_blades: NDArray,
         needed: NDArray,
         speed_std: float = 0.0,
-        sums: NDArray | None = None,
     ):
         self.wind = wind
         self.speed = loads.state.rotor_speed
@@ -71,11 +67,12 @@ class TurbulentLoads:
         blades = loads.state.kinematics.structure.rotor.blades
         locked = loads.state.kinematics.locked
         self.orders = blades * np.arange(1 if locked else _ORDERS + 1)
-        position, on_blades = _blade_weights(loads, effective, needed, sums)
+        position = loads.refined(loads.elements.points.position[0])
         on_tower = (loads.tower_sensitivity @ loads.air.wind.axes) * needed[:, None]
         (self.blades, on_blades), (self.tower, on_tower) = map(_principal, (on_blades, on_tower))
+        on_blades = loads.refined(on_blades) / len(position)
         pose = loads.state.pose
-        rank = on_blades.shape[1]
+        rank = on_blades.shape[2]
         azimuth = 2 * np.pi * np.arange(len(position)) / len(position)
         plane = loads.air.wind.axes[:, 1:]
         at_blades, at_tower = (
@@ -179,37 +176,43 @@ class TurbulentLoads:
         return spectra, blades, real_product(self.tower, of_tower)
 
 
-def _blade_weights(
+def wind_weights(
     loads: AerodynamicLoads, effective: NDArray | None, needed: NDArray, sums: NDArray | None
-) -> tuple[NDArray, NDArray]:
-    """Return the refined positions (a, e, 3), and the weights (a e, 4 + p + w, 3) of the wind.
+) -> NDArray:
+    """Return the weights (a, e, 4 + p + w, 3) of the wind at the blade elements, in wind axes.
 
-    The wind inputs come first. All but the rotor-effective wind speed are least-squares fits of
-    their pattern to the wind over the disk.
+    The sums over the elements are averaged over the blades. They are the four wind inputs, the rows
+    and the sums of the flow. The inputs are least-squares fits of their pattern to the wind.
+
+    Parameters
+    ----------
+    effective : (p,) array or None
+        The first input per unit of the rows; None for the mean wind speed over the disk.
+    needed : (p,) bool array
+        The other rows are zero.
+    sums : (a, e, w, 2) array or None
+        `Lag.weights`.
     """
     elements = loads.elements
     axes = loads.air.wind.axes
     uniform = np.broadcast_to(np.eye(3)[:, None, None], (3, *elements.relative.shape[1:]))
     by_skew = loads.loads_of(loads.flow_change(uniform) * [0.0, 0.0, 0.0, 1.0]).T
-    local = loads.sensitivity[..., :2] @ elements.axes[0] + by_skew / loads.flow.shape[1]
-    position = loads.refined(elements.points.position[0])
-    rows = loads.refined(local @ axes) / len(position)
+    rows = (loads.sensitivity[..., :2] @ elements.axes[0] + by_skew / loads.flow.shape[1]) @ axes
     blade = loads.air.aerodynamics.blade
-    patterns = loads.wind_patterns(position) @ axes
+    patterns = loads.wind_patterns(elements.points.position[0]) @ axes
     fits = patterns * (blade.radius * blade.length)[:, None]
-    fits /= (fits * patterns).sum(axis=(1, 2, 3), keepdims=True)
+    fits /= (fits * patterns).sum(axis=(1, 2, 3), keepdims=True) / len(rows)
     if effective is not None:
         fits[0] = effective @ rows
     parts = [np.moveaxis(fits, 0, 2), rows * needed[:, None]]
     if sums is not None:
-        parts.append(loads.refined(sums @ elements.axes[0] @ axes) / len(position))
-    weights = np.concatenate(parts, axis=2)
-    return position, weights.reshape(-1, *weights.shape[2:])
+        parts.append(sums @ elements.axes[0] @ axes)
+    return np.concatenate(parts, axis=2)
 
 
 def _principal(weights: NDArray) -> tuple[NDArray, NDArray]:
-    """Return a basis (p, d) and the weights (n, d, 3) in it that approximate weights (n, p, 3)."""
-    flat = weights.swapaxes(0, 1).reshape(weights.shape[1], -1)
+    """Return a basis (p, d), and weights (..., d, 3) in it that approximate those (..., p, 3)."""
+    flat = np.moveaxis(weights, -2, 0).reshape(weights.shape[-2], -1)
     products = flat @ flat.T
     size = np.sqrt(np.diag(products))
     inverse = (size > 0) / np.maximum(size, 1e-300)

@@ -193,7 +193,7 @@ def simulate_sample(
         motion=motion,
         varying=varying,
         thrust=thrust,
-        products=grouped @ grouped.conj().swapaxes(-2, -1),
+        products=grouped @ grouped.conj().mT,
         to_feedback=to_feedback,
         means=means,
         minima=minima,

@@ -385,7 +385,7 @@ class BladePoints:
 
 def _twists(axes: NDArray, centre: NDArray) -> NDArray:
     """Return translations along and rotations about axes (..., 3, 3) at a point, as (..., 6, 6)."""
-    along = axes.swapaxes(-2, -1)
+    along = axes.mT
     out = np.zeros((*along.shape[:-2], 6, 6))
     out[..., :3, :3] = out[..., 3:, 3:] = along
     out[..., 3:, :3] = np.cross(centre[..., None, :], along)
