@@ -136,6 +136,9 @@ def test_irregular_frequencies_count_where_waves_are(oc4, frequency, codes):
     hydro = replace(old, omega=omega, excitation=old.excitation[:, at], **data)
     found = run_checks("input", (replace(oc4.model, hydro=hydro),), ())
     assert {"added_mass", "kramers_kronig"} & {a.code for a in found} == codes
+    # The sea has no shorter waves for a smaller hull, unless the whole turbine is a scale model.
+    small = run_checks("input", (replace(oc4.model, hydro=replace(hydro, volume=2e3)),), ())
+    assert ("kramers_kronig" in {a.code for a in small}) == bool(codes)
 
 
 def test_moorings_of_another_depth(trial):
