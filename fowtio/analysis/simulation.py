@@ -211,26 +211,21 @@ def _wind(
 
     if isinstance(turbine, AeroelasticTurbine) and turbine.turbulence and given.rotor_wind is None:
         assert turbine.grid is not None
-        sampled = WindOfField(turbine, record, azimuth)
-        translations = turbine.dofs[:3]
-        sampled.shift = (
-            reindex(point.mean.offset, point.system.dofs, translations) - turbine.point[:3]
-        )
-        hub = (turbine.state.pose.apex[0] + sampled.shift) @ turbine.aerodynamic.air.wind.axes
-        sampled.start = given.start
-        sampled.field = given.field or random_field(
+        shift = reindex(point.mean.offset, point.system.dofs, turbine.dofs[:3]) - turbine.point[:3]
+        hub = (turbine.state.pose.apex[0] + shift) @ turbine.aerodynamic.air.wind.axes
+        field = given.field or random_field(
             turbine.turbulence, turbine.grid, hub, record.period, rng
         )
-        return sampled
+        return WindOfField(turbine, record, azimuth, None, field, given.start, shift)
 
-    wind = WindOfInputs(turbine, record, azimuth)
-    wind.spectra = result.response.excitation
-    wind.inputs = wind.with_phases(wind.spectra, rng)
+    spectra = result.response.excitation
+    density = spectra.stacked()[len(spectra.heading) :]
+    sizes = fourier.spectral_amplitudes(record.omega, spectra.omega, density.T)
+    inputs = sizes * fourier.random_phasors(rng, sizes.shape)
     if given.rotor_wind is not None:
-        wind.inputs[:, 0] = _amplitudes(given.rotor_wind, samples, len(record.omega))
-        wind.inputs[0, 0] = 2 * (given.rotor_wind.mean() - point.wind_speed)
-        wind.within = given.within
-    return wind
+        inputs[:, 0] = _amplitudes(given.rotor_wind, samples, len(record.omega))
+        inputs[0, 0] = 2 * (given.rotor_wind.mean() - point.wind_speed)
+    return WindOfInputs(turbine, record, azimuth, given.within, spectra, inputs)
 
 
 def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:

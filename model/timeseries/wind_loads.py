@@ -25,42 +25,42 @@ from model.turbine.structure.interface import LinearTurbine
 WIND_STEP = 0.1  # s at full scale; it resolves the 25th harmonic of the NREL 5 MW rotor
 
 
+@dataclass(eq=False)
 class RecordedWind(Force, NonlinearForce):
     """The periodic loads of the rotor and the loads of the turbulence, with their channels.
 
     Both follow the azimuth, and so depend weakly on the rotor speed.
 
-    Parameters
-    ----------
-    azimuth : float or (t,) array
-        Of blade 1 at time zero, or at the instants `record.time(WIND_STEP)` [rad].
-
     Attributes
     ----------
-    effective : (f,) complex array
-        The rotor-effective wind speed about its mean [m/s], after a `residual`.
+    given_azimuth : float or (t,) array
+        Of blade 1 at time zero, or at the instants `record.time(WIND_STEP)` [rad].
     within : float or None
         Standard deviation of the wind speed within the disk [m/s], if it is known.
+    time, azimuth : (t,) array
+        Of the last `residual` [s], [rad].
+    effective : (f,) complex array
+        The rotor-effective wind speed about its mean in the last `residual` [m/s].
     """
 
+    turbine: LinearTurbine
+    record: PeriodicRecord
+    given_azimuth: NDArray | float
+    within: float | None
     name = "turbulent wind"
     weak = True
-    within: float | None = None
 
-    def __init__(self, turbine: LinearTurbine, record: PeriodicRecord, azimuth: NDArray | float):
-        self.turbine = turbine
-        self.record = record
-        self.dofs = turbine.dofs
-        self.names = turbine.channels.names
+    def __post_init__(self) -> None:
+        self.dofs = self.turbine.dofs
+        self.names = self.turbine.channels.names
         self.steps = iter((FORCE_STEP, WIND_STEP))  # the first pass needs only the slow motions
-        self.given_azimuth = azimuth
-        self.effective = np.zeros(len(record.omega), complex)
+        self.effective = np.zeros(len(self.record.omega), complex)
 
     def residual(self, motion: NDArray) -> NDArray:
         """Return the rows (f, q + c) of the turbine."""
         self.step = next(self.steps)
         self.time = self.record.time(self.step)
-        if np.ndim(self.given_azimuth):
+        if isinstance(self.given_azimuth, np.ndarray):
             self.azimuth = np.interp(self.time, self.record.time(WIND_STEP), self.given_azimuth)
         else:
             change = reindex(motion, self.dofs, ("rotor_speed",))[:, 0]
@@ -77,13 +77,8 @@ class RecordedWind(Force, NonlinearForce):
         """Return the rows (f, q + c) of the turbulence alone."""
         return np.zeros((len(motion), len(self.turbine.wind_loads)), complex)
 
-    def with_phases(self, spectra: Excitation, rng: np.random.Generator) -> NDArray:
-        """Return the amplitudes (f, k) of the wind inputs with their spectra and random phases."""
-        density = spectra.stacked()[len(spectra.heading) :]
-        sizes = fourier.spectral_amplitudes(self.record.omega, spectra.omega, density.T)
-        return sizes * fourier.random_phasors(rng, sizes.shape)
 
-
+@dataclass(eq=False)
 class WindOfInputs(RecordedWind):
     """A wind that is known by the amplitudes `inputs` (f, k) of the wind inputs of `spectra`."""
 
@@ -100,6 +95,7 @@ class WindOfInputs(RecordedWind):
         return sum(fourier.interpolated(*omega, rows) * wind[:, None] for rows, wind in by_input)
 
 
+@dataclass(eq=False)
 class WindOfField(RecordedWind):
     """A wind field, which the blade elements and the tower sample where they are.
 
@@ -190,7 +186,7 @@ class SimulatedController(Force, NonlinearForce):
 
     @cached_property
     def _gains(self) -> tuple[NDArray, NDArray]:
-        """The sensors (f, 3, q), and the signals (f, k, 3) per unit of relative wind and feedback."""
+        """The sensors (f, 3, q), and the signals (f, k, 3) per relative wind and feedback."""
         record = self.wind.record
         gains = record.at_harmonics(self.linear.at(record.grid.omega)[..., :3])
         gains[0] = 0.0  # the linear terms do not act on the mean position
