@@ -137,7 +137,8 @@ def test_a_second_blade_may_differ_in_mass_while_the_rotor_turns(deck, name, in_
     samples.set_value(deck / "ElastoDyn_Operation.dat", "BldFile(2)", '"Other.dat"')
     text = reported(deck / "operating.fst")
     assert ("stiffness, damping and mode shapes of blade 1" in text) == bool(text) == in_operation
-    assert "static moment" in reported(deck / "operating.fst", wind_speed=0.0)
+    at_rest = reported(deck / "operating.fst", wind_speed=0.0)
+    assert ("static moment" in at_rest) == (name == "AdjBlMs")
 
 
 def test_parameters_are_reported_only_with_their_switch(deck):
