@@ -71,6 +71,7 @@ def mixed(oc4):
     return fowtio.analyse(oc4.model, cases)
 
 
+@pytest.mark.extended
 def test_run_loads_and_python_agree(cli, study, results, tmp_path):
     run, loads = (
         json.loads(cli(name, study.path, "--json", "--no-figures", "-o", tmp_path / name).out)
@@ -102,6 +103,7 @@ def test_run_loads_and_python_agree(cli, study, results, tmp_path):
     assert fowtio.Settings(**run["settings"]) == fowtio.Settings(**loads["settings"]) == expected
 
 
+@pytest.mark.extended
 def test_the_files_hold_settings_standard_errors_and_one_mean_power(results, tmp_path):
     fowtio.write_results(results, tmp_path, figures=False)
     power = results.to_pandas().loc["rated", "GenPwr"]
@@ -131,6 +133,7 @@ def test_the_files_hold_settings_standard_errors_and_one_mean_power(results, tmp
     assert "Standard errors of the statistics" in page
 
 
+@pytest.mark.extended
 def test_a_closed_loop_case_among_other_seas(results):
     case = results["rated"].case
     others = [replace(case, sea=replace(case.sea, significant_height=h)) for h in (0.5, 2.4, 7.0)]

@@ -251,6 +251,7 @@ def planar(rosco):
     return fowtio.analyse(model, [steady(14), *model.cases])
 
 
+@pytest.mark.extended
 @pytest.mark.reference
 def test_a_resonance_in_a_negligible_channel_is_no_warning(planar):
     assert planar["steady"].statistics.select(["PtfmYaw"]).std < np.radians(0.01)

@@ -373,6 +373,7 @@ def in_white_noise(oc4, dofs=None, **options):
     return solve_cases(assemble_study(case))[0]
 
 
+@pytest.mark.extended
 def test_six_and_seven_degrees_of_freedom(oc4_folder, oc4, tmp_path):
     """One line of the study. A rigid tower leaves surge and heave alone (1 %) and lacks the tower's
     channels; pitch gets stiffer.
@@ -424,6 +425,7 @@ def test_a_very_stiff_tower_is_rigid(oc4):
         )
 
 
+@pytest.mark.extended
 def test_a_few_degrees_of_freedom_by_name(oc4):
     """Head waves on a symmetric floater: surge, heave and pitch alone give the same as all six
     (turbine's asymmetry: 0.1 %).
@@ -443,6 +445,7 @@ def test_a_few_degrees_of_freedom_by_name(oc4):
         )
 
 
+@pytest.mark.extended
 def test_grid_converges(oc4, oc4_loads):
     """400 frequencies against 3000: every channel that moves within 0.5 % in all states."""
     fine = assemble_study(
@@ -486,6 +489,7 @@ def test_drag_models_of_a_study(oc4):
         assert damping[model][0, 0] > 1.2 * damping[model][1, 1], model
 
 
+@pytest.mark.extended
 def test_low_frequency_limit_of_the_excitation(oc4):
     """Excitation to its hydrostatic limit instead of held: surge below 0.05 rad/s gets less, heave
     is where it was.

@@ -33,6 +33,7 @@ def assert_is_analysis(found, model, case, tolerance):
         assert values.values == pytest.approx(getattr(expected, name), rel=tolerance)
 
 
+@pytest.mark.extended
 def test_a_reused_turbine_gives_the_full_analysis_within_the_tolerance(model):
     found = fowtio.sweep(model, [WINDY], {"mooring.length": [827.0, 830.0, 835.0]}, COARSE)
     assert found["reused"].values.ravel().tolist() == [False, True, True]
@@ -50,6 +51,7 @@ def test_the_means_are_checked_in_still_water(model):
     assert found["reuse_error"].min() > 0.02
 
 
+@pytest.mark.extended
 def test_both_ends_of_a_range_are_checked_for_error_alerts(model):
     """Lines of 790 and 800 m pull the floater down."""
     found = fowtio.sweep(model, [CALM], {"mooring.length": [790.0, 800.0, 850.0, 930.0]}, COARSE)

@@ -94,6 +94,7 @@ def test_quadratic_damping_replaces_the_heave_plates(study):
     assert linear.low == 0
 
 
+@pytest.mark.extended
 def test_too_much_drag_is_not_cancelled_by_negative_damping(study):
     path = study("1 NCoef\nCoefficient Value\nAxCd 20\n" + DECAYS)
     result = fowtio.calibrate(path, on="*heave*", fit=["AddBLin:heave", "AddBQuad:yaw"])

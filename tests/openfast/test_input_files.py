@@ -85,6 +85,7 @@ def written(tmp_path_factory):
     return folder, *write_runs(case, folder, plan)
 
 
+@pytest.mark.extended
 def test_short_records_are_announced_before_the_runs(tmp_path):
     notes = []
     case = load(case_folder("oc4_deepcwind") / "oc4.fowt")
@@ -163,6 +164,7 @@ def test_a_rotor_that_idles_backwards_starts_from_rest(tmp_path):
     assert (deck.number("RotSpeed"), deck.flag("GenDOF")) == (0, True)
 
 
+@pytest.mark.extended
 def test_records_are_kept_only_for_the_same_input(written, tmp_path):
     folder, case, _ = written
     (record := folder / "storm_s1.outb").write_bytes(b"an hour")

@@ -86,6 +86,7 @@ def fitted(record):
     return fit_joint(record, site_forms("exponentiated"))
 
 
+@pytest.mark.extended
 def test_27_years_of_hours_give_back_the_distribution_within_the_bootstrap(record, fitted):
     """Parameters over the range of the data, not coefficients: of mu = -54.6 + 56.1 h^0.0083 only
     the sum is determined.

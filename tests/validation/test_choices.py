@@ -5,6 +5,7 @@ import pytest
 from validation.scripts.model_options import compare_drag_models, compare_tower_loads
 
 
+@pytest.mark.extended
 def test_integrated_loads_are_closer_than_modal_stiffness(oc4, oc4_validation):
     """Six seeds of white noise, every band with more than 1 % of the variance."""
     rows = [r for r in compare_tower_loads(oc4, oc4_validation) if r.fraction > 0.01]

@@ -204,6 +204,7 @@ def gauge(distance):
     return move
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("channel", "function", "both", "subject", "words"),
     [
