@@ -13,11 +13,13 @@ from pathlib import Path
 
 import numpy as np
 import pandas as pd
+import xarray as xr
 
 import fowtio
 from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import work_folder, write_file
 from fowtio.errors import ModelError
+from fowtio.formats.netcdf import write_dataset
 from fowtio.formats.openfast.edit import set_matrix, set_values
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.series.read import read_timeseries
@@ -36,7 +38,7 @@ _SEED = 50  # after those of the statistical references
 # tau1_const [s]: 45 s for the 22 MW rotor, and otherwise in proportion to the radius
 _INFLOW_TIMES = {"nrel5mw": 20, "dtu10mw": 28, "iea15mw": 38, "iea22mw": 45}
 _TLP_HEAVE_DAMPING = 6e5  # N s/m, about 1 % of critical; without it the heave never settles
-_UNUSED = ("Conv", "NumUJac", "RtAero")
+_INPUTS = ("Wave1Elev", "Azimuth")
 
 
 def paired_cases(folder: Path, only: str = "") -> Iterator[tuple[str, Study, LoadCase]]:
@@ -62,27 +64,28 @@ def paired_cases(folder: Path, only: str = "") -> Iterator[tuple[str, Study, Loa
 
 
 def make_record(name: str, study: Study, case: LoadCase, folder: Path, program: Path) -> None:
-    """Run OpenFAST, and store the last period of its record with the input of TurbSim."""
+    """Run OpenFAST, and store what is needed to repeat the comparison with its record."""
     floater = study.path.parent.name
     plan = replace(reference_plan(floater, case, _SEED, _SEED + 1), duration=PERIOD)
     folder = work_folder(folder, floater)
     _, (run,) = write_runs(replace(study, cases=(case,)), folder, plan)
     run_all([run], folder, program, jobs=1)
-    store(name, read_timeseries(record(folder, run)), folder / run.name / WIND)
+    store(name, case, read_timeseries(record(folder, run)), folder / run.name / WIND)
 
 
-def store(name: str, series: TimeSeries, wind_input: Path) -> None:
-    """Write a record without its transient, and the input of its wind field."""
+def store(name: str, case: LoadCase, series: TimeSeries, wind_input: Path) -> None:
+    """Write the statistics of a record, its waves and azimuth, and the input of its wind field."""
+    write_dataset(RECORDS / f"{name}.nc", reduce_record(series, case, TRANSIENT))
     rows = series.time > TRANSIENT - 1e-3
-    columns = [k for k, channel in enumerate(series.names) if not channel.startswith(_UNUSED)]
-    kept = replace(
+    columns = [series.names.index(channel) for channel in _INPUTS]
+    inputs = replace(
         series,
         time=series.time[rows],
         data=series.data[rows][:, columns],
-        names=tuple(series.names[k] for k in columns),
+        names=_INPUTS,
         units=tuple(series.units[k] for k in columns),
     )
-    write_outb(kept, RECORDS / f"{name}.outb")
+    write_outb(inputs, RECORDS / f"{name}.outb")
     write_file(RECORDS / f"{name}.inp", wind_input.read_text())
 
 
@@ -95,11 +98,10 @@ def score_record(
         write_file(folder / WIND, (RECORDS / f"{name}.inp").read_text())
         if error := run_program(program.with_name("turbsim"), WIND, folder):
             raise ModelError(error)
-    recorded = read_timeseries(RECORDS / f"{name}.outb")
-    simulated = fowtio.simulate(fowtio.build(study), case, waves=recorded, wind=folder / WIND_FIELD)
-    model, reference = (
-        pooled_statistics(reduce_record(series, case, TRANSIENT), PERIOD)
-        for series in (simulated, recorded)
-    )
+    waves, wind = RECORDS / f"{name}.outb", folder / WIND_FIELD
+    simulated = fowtio.simulate(fowtio.build(study), case, waves=waves, wind=wind)
+    model = pooled_statistics(reduce_record(simulated, case, TRANSIENT), PERIOD)
+    recorded = xr.load_dataset(RECORDS / f"{name}.nc", engine="h5netcdf")
+    reference = pooled_statistics(recorded, PERIOD)
     reference[reference.filter(like="_interval").columns] = 0.0
     return score_channels(model, reference)
