@@ -288,10 +288,11 @@ class _Scope(dict[str, object]):
 
 
 def _of_blades(file: _File, item: Item, read: Callable[[Path], Any]) -> set[Any]:
-    """Return the distinct values that are read from the files of a blade and of blade 1."""
+    """Return the distinct values in the files of a blade and of blade 1; none if they share one."""
     names = key(item.name), key(item.name)[:-1] + "1"
     blades = (other for other in file.items if key(other.name) in names)
-    return {read(path) for blade in blades for path in file.linked(blade)}
+    paths = {path for blade in blades for path in file.linked(blade)}
+    return set(map(read, paths)) if len(paths) > 1 else set()
 
 
 def _static_moment(blade: Path) -> float:
