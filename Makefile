@@ -21,8 +21,10 @@ unexport PYTHONDONTWRITEBYTECODE  # the extras are compiled when they are first 
 
 .PHONY: demo test openfast openfast-programs scorecard references differential lock oldest docs bench release clean
 
-$(VENV)/.installed: pyproject.toml requirements.lock
-	@test -x $(BIN)/pip || $(PYTHON) -m venv $(VENV)
+$(BIN)/pip:
+	@$(PYTHON) -m venv $(VENV)
+
+$(VENV)/.installed: pyproject.toml requirements.lock | $(BIN)/pip
 	@$(INSTALL) -e .
 	@$(BIN)/python -m compileall -qq -j 0 -x /tests/ fowtio model $(VENV)/lib
 	@touch $@
@@ -50,7 +52,7 @@ test: $(VENV)/.tested
 	$(BIN)/mkdocs build --quiet
 	$(PYTEST) $(PYTEST_OPTIONS)
 
-$(VENV)/openfast/.version-$(OPENFAST_VERSION): | $(VENV)/.installed
+$(VENV)/openfast/.version-$(OPENFAST_VERSION): | $(BIN)/pip
 	$(if $(CONDA),,$(error OpenFAST is installed from conda-forge, but none of micromamba, mamba and \
 	    conda is on PATH. Install one of them, or give its path: make openfast CONDA=/path/to/conda))
 	rm -rf $(@D)
@@ -61,7 +63,7 @@ $(VENV)/openfast/.version-$(OPENFAST_VERSION): | $(VENV)/.installed
 openfast-programs: $(VENV)/openfast/.version-$(OPENFAST_VERSION)
 
 # Only the controller library of ROSCO is used, so the dependencies of its toolbox are left out.
-openfast: openfast-programs
+openfast: openfast-programs $(VENV)/.installed
 	@ln -sf ../openfast/bin/openfast ../openfast/bin/turbsim $(BIN)
 	@$(INSTALL) --no-deps rosco==$(ROSCO_VERSION)
 	@echo "OpenFAST $(OPENFAST_VERSION) and ROSCO $(ROSCO_VERSION) are installed. Activate them with: . $(BIN)/activate"
