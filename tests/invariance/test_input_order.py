@@ -7,9 +7,7 @@ from floaters import load_case, renumber_lines
 pytestmark = pytest.mark.extended
 
 LINE_MODELS = pytest.mark.parametrize("lines", ["quasi_static", "dynamic"])
-LAYOUTS = pytest.mark.parametrize(
-    "layout", [pytest.param("plain", marks=pytest.mark.slow), "clump_weight"]
-)
+LAYOUTS = pytest.mark.parametrize("layout", ["plain", "clump_weight"])
 
 
 def with_moordyn(deck, layout):
@@ -56,11 +54,7 @@ def test_order_of_moordyn_lines(floater, assert_same, layout, lines):
 @LINE_MODELS
 @pytest.mark.parametrize(
     ("layout", "line"),
-    [
-        pytest.param("plain", 2, marks=pytest.mark.slow),
-        ("clump_weight", 2),
-        pytest.param("clump_weight", 4, marks=pytest.mark.slow),
-    ],
+    [("plain", 2), ("clump_weight", 2), pytest.param("clump_weight", 4, marks=pytest.mark.slow)],
 )
 def test_order_of_line_ends(floater, assert_same, layout, line, lines):
     deck, case = with_moordyn(floater(), layout), load_case("parked", LineDynamics=lines)

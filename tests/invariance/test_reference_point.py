@@ -70,7 +70,7 @@ def move_hydrodynamic_reference(deck, point, body_model):
     [((0, 0, -12), 1), ((7, -4, -12), 1), ((7, -4, 0), 2)],
     ids=["below", "off_axis", "local_phase"],
 )
-@pytest.mark.parametrize("drift", [pytest.param("none", marks=pytest.mark.slow), "full"])
+@pytest.mark.parametrize("drift", ["none", "full"])
 def test_hydrodyn_reference_point(floater, assert_same, drift, point, body_model):
     deck, case = floater(), load_case("parked+current", WaveDrift=drift)
     (deck.folder / "second_order.12d").rename(deck.folder / "hydro/oc4.12d")

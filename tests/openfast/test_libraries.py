@@ -173,7 +173,7 @@ def pitches_at_overspeed(path: Path) -> None:
 @pytest.mark.parametrize(
     "parts",
     [
-        pytest.param(["Test22"], marks=pytest.mark.extended, id="one"),
+        pytest.param(["focal", "Test22", "ITIBarge"], marks=pytest.mark.extended, id="three"),
         pytest.param([], marks=pytest.mark.slow, id="all"),
     ],
 )
