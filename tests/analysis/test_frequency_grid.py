@@ -49,11 +49,10 @@ def tlp():
             pytest.param(
                 f"scorecard/{name}/study",
                 "high" if "taut" in name else "low high storm",
-                marks=pytest.mark.slow,
+                marks=() if name == "semi_15mw" else pytest.mark.slow,
             )
             for name in SCORECARD
         ),
-        ("scorecard/semi_15mw/study", "high"),
     ],
 )
 def test_four_times_the_frequencies(study, names):

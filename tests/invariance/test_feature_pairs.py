@@ -13,7 +13,6 @@ PAIRED = ["current", "parked", "operating", "spreading", "qtf", "dynamic_mooring
 PAIRS = [pair for pair in combinations(PAIRED, 2) if pair != ("parked", "operating")]
 WITH_WIND = "current+parked", "operating+dynamic_mooring"
 OTHER_CONCEPTS = "oc3_spar", "iti_barge", "mit_tlp", "iea15_semi"
-COSTLY_ON_TLP = "operating+dynamic_mooring", "current+qtf"  # the grid is refined several times
 
 
 def matrix():
@@ -27,7 +26,6 @@ def matrix():
             features = "+".join(pair)
             windy = {"parked", "operating"} & set(pair) and features not in WITH_WIND
             costly = windy or features == "spreading+qtf"
-            costly = costly or (name == "mit_tlp" and features in COSTLY_ON_TLP)
             in_ci = name == "oc4_deepcwind" or (name in OTHER_CONCEPTS and not costly)
             marks = [] if in_ci else [pytest.mark.slow]
             if name == "iti_barge":  # it has no members for a QTF, so it takes the file of OC4

@@ -56,8 +56,8 @@ def test_third_of_a_turn(floater, assert_same, features):
 @pytest.mark.parametrize(
     ("features", "name"),
     [
-        ("parked+current+dynamic_mooring", "iti_barge"),
-        pytest.param("parked+current+dynamic_mooring", "mit_tlp", marks=pytest.mark.slow),
+        pytest.param("parked+current+dynamic_mooring", "iti_barge", marks=pytest.mark.slow),
+        ("parked+current+dynamic_mooring", "mit_tlp"),
         ("operating", "mit_tlp"),
     ],
 )
@@ -70,9 +70,7 @@ def test_quarter_turn(floater, assert_same, name, features):
     assert_same(found, renumber_lines(expected, [7, 8, 1, 2, 3, 4, 5, 6]))
 
 
-@pytest.mark.parametrize(
-    "degrees", [-150, *(pytest.param(d, marks=pytest.mark.slow) for d in (45, 180))]
-)
+@pytest.mark.parametrize("degrees", [-150, 45, 180])
 def test_spar_rotated_with_its_moorings(floater, assert_same, degrees):
     """The hull is axisymmetric, so any angle is a symmetry."""
     deck, case = floater("oc3_spar"), load_case("parked+current+dynamic_mooring")

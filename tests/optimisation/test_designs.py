@@ -79,7 +79,7 @@ def model():
         pytest.param(
             "tuscany",
             {"options": {"wave_drift": "members", "surface_drag": "yes"}},
-            marks=pytest.mark.slow,
+            marks=pytest.mark.extended,
         ),
         pytest.param("controller", {}, marks=pytest.mark.extended),
         pytest.param("spar", {}, marks=pytest.mark.extended),
