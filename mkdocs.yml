@@ -81,6 +81,7 @@ nav:
       - Mooring checks: how-to/mooring_checks.md
       - Several floaters with shared moorings: how-to/farms.md
       - Site conditions and cost: how-to/site_and_fatigue.md
+      - Simulate time series: how-to/simulate.md
       - Sweep design parameters: how-to/sweep.md
       - Optimisation: how-to/optimisation.md
       - FMU for co-simulation: how-to/fmu.md

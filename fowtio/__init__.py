@@ -13,8 +13,8 @@
 `run_study` builds and analyses in one step, `write_results` writes the report, and `compare` sets
 studies, results and time series side by side. `read` and `convert` take any supported file.
 
-More: `sweep` design variants, `validate` against OpenFAST, `state_space`, `export_fmu`,
-`fatigue_study`, `contour_study`, `optimise_study`. Your own forces need `fowtio.forces`.
+More: `simulate` time series, `sweep` design variants, `validate` against OpenFAST, `state_space`,
+`export_fmu`, `fatigue_study`, `contour_study`, `optimise_study`. Own forces need `fowtio.forces`.
 
 Numbers are in SI units and angles in rad. The coordinate `frequency` is in Hz, and `heading` in
 degrees. Time series have the units of their files. Errors are subclasses of `FowtioError`.

@@ -92,6 +92,7 @@ def fmu(
 @app.command(
     epilog=examples(
         "simulate my_study/oc4.fowt --case storm",
+        "simulate main.fst --elevation main.outb --wind wind.bts",
         "simulate oc4.fmu --start Sea.Hs=3",
         "simulate oc4.fmu --elevation main.outb",
     )
@@ -104,8 +105,9 @@ def simulate(
     case: Annotated[str | None, option("load case of a study; default: the first")] = None,
     seed: Annotated[int, option("seed of the random phases of a study")] = 1,
     elevation: Annotated[
-        Path | None, option("OpenFAST output (.outb, .out) whose waves and wind drive the FMU")
+        Path | None, option("time series with the waves (Wave1Elev); an FMU also takes its wind")
     ] = None,
+    wind: Annotated[Path | None, option("TurbSim wind field (.bts) for a study")] = None,
     controller: Annotated[
         Path | None, option("input file of ROSCO (DISCON.IN), which then controls pitch and torque")
     ] = None,
@@ -114,7 +116,7 @@ def simulate(
     ] = None,
     allow_deck_libraries: DECK_LIBRARIES = False,
     duration: Annotated[
-        float | None, option("duration [s]; default: 3600; of an FMU, 600 or as --elevation")
+        float | None, option("duration [s]; default: as --elevation, else 3600 (FMU: 600)")
     ] = None,
     step: Annotated[
         float | None, option("time step [s]; default: resolves all channels; of an FMU, 0.1")
@@ -127,25 +129,25 @@ def simulate(
     ] = None,
     figures: Annotated[bool, option("draw figures")] = True,
 ) -> Document:
-    """Write time histories of a study or an FMU.
+    """Write time series of a study or an FMU.
 
-    The histories of a study are synthesised for one load case. An FMU is simulated, and can be
-    compared with an OpenFAST simulation.
+    One load case of a study is solved with its nonlinear forces, in random or given waves and wind.
+    An FMU is simulated, and can be compared with an OpenFAST simulation.
     """
     folder = output_folder(out, path.stem)
     if path.suffix.lower() in (".fowt", ".fst", ".fstf"):
-        from fowtio.results.histories import history_document, write_history
-        from fowtio.study.study_file import load
+        from fowtio.results.simulation import write_simulation_of
+        from fowtio.results.study_results import build
 
-        of_fmu = "elevation controller library allow_deck_libraries discard start"
+        of_fmu = "controller library allow_deck_libraries discard start"
         refuse_options(context, of_fmu, "it needs an FMU")
-        duration = 3600.0 if duration is None else duration
-        return history_document(write_history(load(path), folder, case, duration, step, seed))
+        given = {"duration": duration, "waves": elevation, "wind": wind}
+        return write_simulation_of(build(path), folder, case, step, seed, **given)
 
     from fowtio.export.fmu.simulation.report import simulation_document, write_simulation
     from fowtio.export.fmu.simulation.simulate import simulate_fmu, start_values
 
-    refuse_options(context, "case seed", "it needs a study; an FMU takes --start")
+    refuse_options(context, "case seed wind", "it needs a study; an FMU takes --start")
     log.info("simulating")
     simulation = simulate_fmu(
         path,

@@ -69,7 +69,7 @@ _RELEASED = {  # values of ServoDyn that let the turbine of a parked deck operat
     **dict.fromkeys(("TimGenOf", "TPitManS(1)", "TPitManS(2)", "TPitManS(3)"), "1E+6"),
 }
 _CHANNELS = {
-    "EDFile": STRUCTURAL_CHANNELS,
+    "EDFile": (*STRUCTURAL_CHANNELS, "Azimuth"),
     "AeroFile": ("RtAeroFxh", "RtAeroMxh"),
     "ServoFile": ("GenTq", "GenPwr"),
     "InflowFile": ("Wind1VelX", "Wind1VelY"),

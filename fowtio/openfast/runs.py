@@ -434,12 +434,12 @@ def _with_references(
 
 
 def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:
-    """Return the wind fields of a turbine in operation, none when one is no longer there."""
+    """Return the wind fields of turbulent runs, none when one is no longer there."""
     fields = [folder / run.name / WIND_FIELD for run in runs]
     there = [
         f.exists() or not record(folder, r).exists() for f, r in zip(fields, runs, strict=True)
     ]
-    turbulent = all(run.intensity and run.case.parked is None for run in runs)
+    turbulent = all(run.intensity for run in runs)
     return tuple(fields) if turbulent and all(there) else ()
 
 

@@ -29,8 +29,8 @@ from fowtio.report.html import alerts_html
 from fowtio.results import tables
 from fowtio.results.checks import assembly_alerts, loads_alerts
 from fowtio.results.dataset import case_dataset, study_dataset
-from fowtio.results.histories import synthesised_series
 from fowtio.results.labelled import Labelled, NaturalModes, StatisticsTable, statistics_frame
+from fowtio.results.simulation import simulated_series
 from fowtio.study.building.model import build as read_model
 from fowtio.study.study_file import Study, load
 from model.dynamics.settings import Settings
@@ -73,11 +73,8 @@ class LabelledResult(LoadCaseResult, Labelled):
     def time_series(
         self, duration: float = 3600.0, step: float | None = None, seed: int = 1
     ) -> TimeSeries:
-        """Return one realisation of all channels, with OpenFAST's names and units.
-
-        The duration and the time step are in seconds.
-        """
-        return synthesised_series(self, duration, step, seed)
+        """Return time series of all channels in random waves and wind; see `fowtio.simulate`."""
+        return simulated_series(self, duration, step, seed)
 
     def _repr_html_(self) -> str:
         return tables.statistics_table(self)._repr_html_()

@@ -37,14 +37,13 @@ from fowtio.validation.evaluation import (
 )
 from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
 from fowtio.validation.reference.records import LIMIT, Records, reference_records
-from fowtio.validation.reference.rotor_wind import recorded_rotor_wind
+from fowtio.validation.reference.rotor_wind import recorded_winds
 from fowtio.validation.reference.wind_field import SAME, start_in_field
-from fowtio.validation.replay.closed_loop import TRANSIENT, respond_in_operation, surge_period
 from fowtio.validation.replay.record_checks import DOUBT, check_constant, check_records
 from fowtio.validation.replay.responses import (
     THRUST_TOP,
     Replay,
-    replay_closed_loop,
+    replay_in_wind,
     replay_spectra,
     replay_waves,
     respond_with_quadratic_drag,
@@ -77,6 +76,7 @@ from model.timeseries.errors import (
 from model.timeseries.estimation import FEWEST, Estimate, choose_segment, estimate
 from model.timeseries.reconstruct import correlation, with_phases_of
 
+TRANSIENT = 200.0  # s, at least a period of surge, of a simulation in a turbulent wind
 MAX_FREQUENCY = 0.45  # Hz, of reconstructed time histories
 STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 SHORTEST_SEGMENT = 50.0  # s, five wave periods
@@ -102,7 +102,7 @@ def validate(
         Row of the study's reference table: load case, files, tolerances.
     quadratic_drag : bool
         Also solve every record with quadratic drag, which shows the error of its linearisation.
-        Only for one long-crested sea without wind and current.
+        Only for one long-crested sea without turbulence.
     series : DataFrame, TimeSeries or path, or a sequence of them, optional
         Data in place of the files of the reference: the time series of each seed, or one table of
         spectra or RAOs. See `read_timeseries`.
@@ -206,52 +206,37 @@ def _compare_spectra(
     prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool
 ) -> SpectralValidation:
     point = prediction.point
-    stationary = records if point.controlled is None else _without_transient(records, point.modes)
+    source = prediction.model.source
+    deck = source.deck if source else None
+    fields = reference.wind_fields or (
+        _field_of_deck(deck, records, point.operation.wind_heading) if deck else ()
+    )
+    winds = recorded_winds(point, records, fields)
+    stationary = _without_transient(records, point.modes) if winds else records
     segment = _segment(point.modes, stationary)
     model = transfer_model(prediction, records.names, segment, records.step)
     log.info("estimating spectra")
     spectra = estimate(
         stationary.cut(records.waves), stationary.cut(records.channels), records.step, segment
     )
-    replay = _replay(model, reference, stationary, spectra, quadratic_drag)
+    if winds:
+        replay = replay_in_wind(model, stationary, spectra, *winds)
+    elif model.in_long_crested_waves:
+        replay = replay_waves(model, stationary, spectra)
+        if quadratic_drag:
+            memory = _radiation_memory(deck) if deck else None
+            nonlinear = respond_with_quadratic_drag(model, stationary, radiation_memory=memory)
+            replay = replace(replay, responses=replay.responses | nonlinear)
+    else:
+        replay = replay_spectra(model, stationary, spectra)
     found = _compare(model, reference, records, stationary, spectra, replay)
     small = {(c.channel, c.quantity) for c in found.checks if c.negligible}
     return replace(found, findings=found.findings + check_records(model, records, small))
 
 
-def _replay(
-    model: TransferModel,
-    reference: Reference,
-    records: Records,
-    spectra: Estimate,
-    quadratic_drag: bool,
-) -> Replay:
-    """Replay the records with as much of their waves and wind as their channels reveal."""
-    point, source = model.point, model.prediction.model.source
-    deck = source.deck if source else None
-    if point.controlled is not None:
-        fields = reference.wind_fields or (
-            _field_of_deck(deck, records, point.operation.wind_heading) if deck else ()
-        )
-        if wind := recorded_rotor_wind(point, records, point.wind, fields):
-            log.info(f"simulating the rotor in the wind of {len(records.files)} records")
-            return replay_closed_loop(
-                model, records, wind, respond_in_operation(model, records, wind)
-            )
-    if not model.in_long_crested_waves:
-        return replay_spectra(model, records, spectra)
-    replay = replay_waves(model, records, spectra)
-    # The harmonic balance includes neither a current nor the user's forces.
-    if not quadratic_drag or point.system.current is not None or model.prediction.model.forces:
-        return replay
-    memory = _radiation_memory(deck) if deck else None
-    responses = respond_with_quadratic_drag(model, records, radiation_memory=memory)
-    return replace(replay, responses=replay.responses | responses)
-
-
 def _without_transient(records: Records, modes: Modes) -> Records:
-    """Return records without the initial transient of a closed-loop replay."""
-    seconds = max(TRANSIENT * records.time_scale, surge_period(modes))
+    """Return records without the initial transient of a simulation."""
+    seconds = max(TRANSIENT * records.time_scale, slowest_period(modes, ["PtfmSurge"]))
     start = min(round(seconds / records.step), min(map(len, records.waves)) // 2)
     return replace(records, start=max(records.start, start))
 
@@ -497,7 +482,7 @@ def _amplitude_errors(
     }
     if model.in_long_crested_waves:
         changes = [error(amplitude, start.rao) for start in replay.other_starts]
-        of_start = _interval(changes) if changes else 0.0  # a closed-loop replay fits its start
+        of_start = _interval(changes) if changes else 0.0
         figures["rao_uncertainty"] = np.hypot(_scatter(model, records, spectra, replay), of_start)
     return figures
 

@@ -19,6 +19,7 @@ from model.dynamics import batch
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.excitation import Excitation
 from model.dynamics.motion import Motion, polynomial
+from model.dynamics.periodic_record import PeriodicRecord
 
 _AXES = {
     "mass": "bdd",
@@ -160,6 +161,32 @@ class LinearisedForce:
         return coefficients
 
 
+class NonlinearForce:
+    """A force in a periodic record: linear terms, and the residual that these lack.
+
+    Attributes
+    ----------
+    linear_part : LinearTerms
+        At the frequencies of `PeriodicRecord.grid`. The nearer they are to the force, the sooner
+        the iteration converges; the result does not depend on them.
+    names : tuple of str
+        Of c channels to which the force adds what their linear part lacks.
+    weak : bool
+        Whether the residual depends so little on the motion that one correction suffices.
+    """
+
+    linear_part = LinearTerms()
+    names: tuple[str, ...] = ()
+    weak = False
+
+    def residual(self, motion: np.ndarray) -> np.ndarray:
+        """Return Fourier amplitudes (f, d + c) for those (f, d) of the motion about equilibrium.
+
+        The first d are those of the force less its static value and less its `linear_part`.
+        """
+        raise NotImplementedError(f"{type(self).__name__} needs a method residual(motion)")
+
+
 def relative_change(old: np.ndarray, new: np.ndarray) -> np.ndarray:
     """Return the largest change (b,) of values (b, ...) relative to the largest value."""
     axes = tuple(range(1, new.ndim))
@@ -221,6 +248,30 @@ class Force:
         default, a force that is also a `LinearisedForce` returns itself.
         """
         return self if isinstance(self, LinearisedForce) else LinearTerms()
+
+    def in_time(
+        self, record: PeriodicRecord, position: np.ndarray, result: Any
+    ) -> LinearTerms | NonlinearForce:
+        """Return the force in a record, about the equilibrium position (1, d).
+
+        The `result` is that of its linearisation in the sea state of the record, if it is iterated.
+        By default the force keeps that linearisation, or returns itself if it is nonlinear.
+
+        Raises
+        ------
+        ValueError
+            The linear terms cannot be recovered from the result, or depend on the wind.
+        """
+        if isinstance(self, NonlinearForce):
+            return self
+        terms = self.linearise(position, record.grid.batched())
+        if isinstance(terms, LinearisedForce) and type(terms).result is LinearisedForce.result:
+            terms = terms.terms(batch.take(result, np.newaxis))
+        if isinstance(terms, LinearisedForce) or np.shape(terms.excitation)[-1:] > (
+            len(record.heading),
+        ):
+            raise ValueError(f"force {self.name!r} needs a method in_time for time series")
+        return terms
 
     def channels(self, position: np.ndarray) -> Sequence[Channel]:
         """Return the output channels about an equilibrium position (d,)."""

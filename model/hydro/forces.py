@@ -2,19 +2,24 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
+from itertools import product
 
 import numpy as np
 
 from model.dynamics.dofs import PLATFORM, Dofs
 from model.dynamics.excitation import Excitation
-from model.dynamics.force import Force, LinearTerms
+from model.dynamics.force import Force, LinearTerms, NonlinearForce
+from model.dynamics.periodic_record import PeriodicRecord
 from model.hydro.coefficients import (
     HydroCoefficients,
     excitation_at,
     infinite_added_mass,
     radiation_at,
 )
+from model.hydro.qtf import QTF
+from model.hydro.slow_drift import force_in_record
 
 
 @dataclass(frozen=True, eq=False)
@@ -56,3 +61,28 @@ class SecondOrderWaves(Force):
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
         """Return the force spectra, which are incoherent with the wave elevation."""
         return LinearTerms(residual_psd=excitation.added_force, mean_force=excitation.mean_force)
+
+
+@dataclass(frozen=True, eq=False)
+class SecondOrderInRecord(Force, NonlinearForce):
+    """The second-order forces of the wave groups in a record.
+
+    In waves of several headings, the QTFs are averaged over these with their shares of the energy.
+    """
+
+    qtfs: Sequence[QTF]
+    record: PeriodicRecord
+    dofs: Dofs = PLATFORM.dofs
+    name: str = SecondOrderWaves.name
+    weak = True
+
+    def residual(self, motion: np.ndarray) -> np.ndarray:
+        """Return the forces (f, 6), which do not depend on the motion."""
+        record = self.record
+        elevation, step = record.series(record.waves.sum(axis=1)), record.time()[1]
+        energy = (np.abs(record.waves) ** 2).sum(axis=0)
+        force = np.zeros((len(elevation), len(self.dofs)))
+        for qtf, k in product(self.qtfs, np.flatnonzero(energy)):
+            share = energy[k] / energy.sum()
+            force += share * force_in_record(qtf, record.heading[k], elevation, step)
+        return record.amplitudes(force)

@@ -162,7 +162,8 @@ def force_in_record(drift: QTF, heading: float, elevation: np.ndarray, step: flo
     signals = np.fft.ifft(signals, axis=1)
     transfer = drift.on_grid(heading)[kept[:, None], kept]
     force = np.zeros((count, 6))
+    partners = signals if drift.sums else signals.conj()
     for k in drift.kernel(heading).dofs:
-        force[:, k] = ((transfer[..., k].T @ signals) * signals.conj()).sum(axis=0).real
+        force[:, k] = ((transfer[..., k].T @ signals) * partners).sum(axis=0).real
     outside = (omega > 0) & ((omega < drift.band[0]) | (omega > drift.band[1]))
     return fourier.filtered(force, ~outside[:, None])

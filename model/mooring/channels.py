@@ -10,13 +10,7 @@ from model.dynamics.dofs import Dofs
 from model.dynamics.force import Channel, ForceChannels
 from model.mooring.dynamic import LineResponse, at_frequencies
 from model.mooring.quasi_static import MeanRestoring
-from model.mooring.system import MooringState, MooringSystem, mooring_state
-
-
-def tension_names(count: int, numbers: Iterable[int] = ()) -> tuple[str, ...]:
-    """Return T[k] for all fairleads, then T_a[k] for all anchors; by default k counts from 1."""
-    numbers = list(numbers) or range(1, count + 1)
-    return tuple(f"{end}[{k}]" for end in ("T", "T_a") for k in numbers)
+from model.mooring.system import MooringState, MooringSystem, mooring_state, tension_names
 
 
 def is_tension(names: Sequence[str]) -> np.ndarray:

@@ -64,6 +64,8 @@ class LineResponse:
         See `interpolation_error`.
     resolved : bool
         Whether `omega` includes the frequencies of the load case.
+    offset : (..., p) array, optional
+        Of the platform, about which the lines are linearised.
     """
 
     omega: np.ndarray = field(metadata=batch.UNBATCHED)
@@ -73,6 +75,7 @@ class LineResponse:
     coefficients: Drag
     error: np.ndarray
     resolved: bool
+    offset: np.ndarray | None = None
 
     __repr__ = brief_repr
 

@@ -11,9 +11,16 @@ import numpy as np
 from model.dynamics import batch
 from model.dynamics.dofs import PLATFORM, Dofs
 from model.dynamics.excitation import Excitation
-from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
+from model.dynamics.force import (
+    Force,
+    LinearisedForce,
+    LinearTerms,
+    NonlinearForce,
+    relative_change,
+)
 from model.dynamics.linalg import multiply_elementwise
 from model.dynamics.motion import Motion
+from model.dynamics.periodic_record import PeriodicRecord
 from model.mooring.coupling import PlatformLines, platform_lines, resolving_frequencies
 from model.mooring.dynamic import (
     Drag,
@@ -26,6 +33,7 @@ from model.mooring.dynamic import (
     interpolation_error,
     line_response,
 )
+from model.mooring.line_drag import QuadraticLineDrag
 from model.mooring.system import MooringSystem, mooring_state
 
 OFFSET_STEP = 5e-4  # of the water depth; load cases with the same rounded drift share a line model
@@ -63,6 +71,15 @@ class DynamicMooring(Force):
         """Return the lines about their shapes at the mean drift offset of each load case."""
         return _LinearLines(self, excitation)
 
+    def in_time(
+        self, record: PeriodicRecord, position: np.ndarray, result: LineResponse
+    ) -> NonlinearForce:
+        """Return the lines at the mean offset of the sea state, with quadratic drag."""
+        assert result.offset is not None
+        lines = self._lines(result.offset, record.heading, record.grid.omega)
+        linear = _terms(result.force @ at_frequencies(result.omega, record.grid.omega))
+        return QuadraticLineDrag(lines, result.coefficients, record, linear)
+
     def offsets(self, mean: np.ndarray, before: np.ndarray | None) -> np.ndarray:
         """Return the rounded offsets (b, d) of the line models; those within one step are kept."""
         step = OFFSET_STEP * self.system.length_scale
@@ -93,6 +110,12 @@ class DynamicMooring(Force):
             state = mooring_state(self.system, offset)
             known[key] = platform_lines(self.system, state, heading, grid)
         return known[key]
+
+
+def _terms(force: np.ndarray) -> LinearTerms:
+    """Return the terms of the force (..., p, g, n) on the lines; see `LineResponse`."""
+    by_motion, by_waves = np.split(np.moveaxis(force, -1, -3), [force.shape[-3]], axis=-1)
+    return LinearTerms(dynamic_stiffness=by_motion, excitation=-by_waves)
 
 
 @dataclass(frozen=True, eq=False)
@@ -147,9 +170,7 @@ class _LinearLines(LinearisedForce):
         self.fairleads = [legs.fairleads for legs in lines.legs.values()]
 
     def terms(self, coefficients: _LineCoefficients) -> LinearTerms:
-        force = force_on_platform(self.lines, coefficients.drag) @ self.interpolation
-        force, d = np.moveaxis(force, -1, 1), self.lines.motions
-        return LinearTerms(dynamic_stiffness=force[..., :d], excitation=-force[..., d:])
+        return _terms(force_on_platform(self.lines, coefficients.drag) @ self.interpolation)
 
     def update(self, motion: Motion, coefficients: _LineCoefficients | None) -> _LineCoefficients:
         self._follow(motion.mean)
@@ -164,7 +185,7 @@ class _LinearLines(LinearisedForce):
     def result(self, motion: Motion, coefficients: _LineCoefficients) -> LineResponse:
         lines, drive = self.lines, self._drive(motion)
         spectra = self._spectra(drive)
-        response = line_response(lines, spectra, coefficients.drag)
+        response = replace(line_response(lines, spectra, coefficients.drag), offset=self.offsets)
         if response.resolved:
             return response
         probed = np.moveaxis(drive @ in_probes(lines, self.omega).T, -1, 1)

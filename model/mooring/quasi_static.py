@@ -19,10 +19,18 @@ import numpy as np
 
 from model.dynamics.dofs import PLATFORM, Dofs
 from model.dynamics.excitation import Excitation
-from model.dynamics.force import Channel, Force, LinearisedForce, LinearTerms, relative_change
+from model.dynamics.force import (
+    Channel,
+    Force,
+    LinearisedForce,
+    LinearTerms,
+    NonlinearForce,
+    relative_change,
+)
 from model.dynamics.motion import Motion
+from model.dynamics.periodic_record import PeriodicRecord
 from model.mooring.network import PER_LINE
-from model.mooring.system import MooringSystem, mooring_state
+from model.mooring.system import MooringState, MooringSystem, mooring_state, tension_names
 
 MAX_TRANSLATION = 0.05  # Newton step over the water depth
 MAX_ROTATION = 0.2  # Newton step [rad]
@@ -30,6 +38,7 @@ NEGLIGIBLE_MOTION = 5e-6  # of the water depth
 MIN_RELAXATION = 0.05
 STALLED_AFTER = 30  # updates
 INITIAL_RADIUS = 0.2  # change of a principal variance over the largest one
+_CATENARY_STEP = 0.5  # s at full scale, in time series
 _NODE, _WEIGHT = np.sqrt(3.0), 1 / 6  # outer points of the Gauss-Hermite rule
 LEVELS = np.linspace(-4.5, 4.5, 19)  # standard deviations, for tensions with a kink
 _PROBABILITY = np.exp(-(LEVELS**2) / 2) / np.exp(-(LEVELS**2) / 2).sum()
@@ -101,6 +110,12 @@ class QuasiStaticMooring(Force):
         """Return the force, beginning with the tangent stiffness."""
         still = np.zeros((*position.shape, self.system.motions))
         return _AveragedMooring(self, self.averaged(position, still))
+
+    def in_time(
+        self, record: PeriodicRecord, position: np.ndarray, result: MeanRestoring
+    ) -> NonlinearForce:
+        """Return the catenaries at the instantaneous position, about their mean stiffness."""
+        return _Catenaries(self, record, position, result)
 
     def channels(self, position: np.ndarray) -> list[Channel]:
         """Return the fairlead tensions "NAME.T[1]", ..., linearised by their tangent."""
@@ -178,6 +193,35 @@ class QuasiStaticMooring(Force):
             gradient=np.hstack([fairlead, anchor]),
             kinked=np.moveaxis(np.dstack([0 * values, values * kinked]), 0, -1),
         )
+
+
+class _Catenaries(NonlinearForce):
+    state: MooringState | None = None  # of the last motion, from which the next search starts
+
+    def __init__(
+        self,
+        force: QuasiStaticMooring,
+        record: PeriodicRecord,
+        position: np.ndarray,
+        restoring: MeanRestoring,
+    ):
+        self.system = force.system
+        self.record = record
+        self.position = position
+        self.restoring = restoring
+        self.steady = force.static(position)[0]
+        self.linear_part = LinearTerms(stiffness=restoring.stiffness)
+        if force.name == QuasiStaticMooring.name:  # other moorings have channels of their own
+            self.names = tension_names(len(restoring.tension) // 2)
+
+    def residual(self, motion: np.ndarray) -> np.ndarray:
+        linear, moved = self.restoring, self.record.series(motion, _CATENARY_STEP)
+        position = self.position + moved
+        self.state = state = mooring_state(self.system, position, near=self.state)
+        force = state.force - self.steady + moved @ linear.stiffness.T
+        tension = np.hstack([state.fairlead_tension, state.anchor_tension])
+        tension -= linear.tension + (position - linear.mean) @ linear.gradient.T
+        return self.record.amplitudes(np.hstack([force, tension[:, : len(self.names)]]))
 
 
 @dataclass(frozen=True, eq=False)

@@ -15,7 +15,7 @@ a rotation vector.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
@@ -90,6 +90,12 @@ class MooringState:
     def anchor_uplift_angle(self) -> NDArray:
         """Angle of the line above the horizontal at the anchor (..., l) [rad]."""
         return np.arctan2(self.anchor_vertical, self.anchor_horizontal)
+
+
+def tension_names(count: int, numbers: Iterable[int] = ()) -> tuple[str, ...]:
+    """Return T[k] for all fairleads, then T_a[k] for all anchors; by default k counts from 1."""
+    numbers = list(numbers) or range(1, count + 1)
+    return tuple(f"{end}[{k}]" for end in ("T", "T_a") for k in numbers)
 
 
 def mooring_state(

@@ -10,7 +10,7 @@ import fowtio
 from fowtio.analysis.rotor_simulation import RotorSimulator
 from fowtio.formats.units import openfast_unit
 from fowtio.results.checks import loads_alerts
-from fowtio.results.histories import write_history
+from fowtio.results.simulation import write_simulation_of
 from model.loads.statistics import ESTIMATES
 from model.system import closed_loop
 
@@ -69,7 +69,7 @@ def test_limits_hold_in_steady_wind(study, run):
     pitch = result.statistics.select(["BldPitch1"])
     assert pitch.mean < 3 * pitch.std
     assert pitch.minimum == pytest.approx(0.0, abs=1e-9)
-    assert result.time_series().channel("BldPitch1").min() == 0.0
+    assert result.time_series(600.0).channel("BldPitch1").min() == 0.0
 
 
 def test_passes_that_do_not_converge_are_reported(run, rated, monkeypatch):
@@ -83,7 +83,7 @@ def test_passes_that_do_not_converge_are_reported(run, rated, monkeypatch):
 
 def test_history_of_the_rotor_is_simulated(rated):
     """Clipped Gaussian signals would have neither the limits at once nor this power."""
-    series = rated.time_series()
+    series = rated.time_series(1200.0)
     speed, pitch, torque, power = map(series.channel, ["RotSpeed", "BldPitch1", "GenTq", "GenPwr"])
     assert pitch.min() == 0.0
     assert 1e3 * torque.max() == pytest.approx(RATED_TORQUE, rel=1e-4)
@@ -93,7 +93,7 @@ def test_history_of_the_rotor_is_simulated(rated):
 
 def test_a_long_time_step_is_reported(study, tmp_path):
     quick = replace(study, cases=study.cases[:1], settings=replace(study.settings, realisations=16))
-    found = write_history(quick, tmp_path, duration=60.0, step=1.0)
+    found = write_simulation_of(fowtio.build(quick), tmp_path, None, 1.0, 1, duration=60.0)
     assert "history_step" in [alert.code for alert in found.alerts]
 
 

@@ -25,6 +25,7 @@ import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
+from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.formats.results import write_netcdf
 from fowtio.report.chart import COLOURS
 from fowtio.report.provenance import input_table, sha256
@@ -41,7 +42,6 @@ from fowtio.study.building.operating_points import assemble_study
 from model.environment.sea import SeaState
 from model.frequencies import integration_weights
 from model.hydro.coefficients import infinite_added_mass
-from model.timeseries.synthesis import synthesise
 
 pytestmark = pytest.mark.extended
 
@@ -350,8 +350,7 @@ class TestLabelled:
         units = dict(zip(series.names, series.units, strict=True))
         expected = {"PtfmSurge": "m", "PtfmPitch": "deg", "TwrBsMyt": "kN-m", "T[2]": "N"}
         assert {name: units[name] for name in expected} == expected
-        found = synthesise(item.point.outputs, item.channels, item.response, 200.0, 0.5, 1)
-        pitch = found.data[:, found.names.index("PtfmPitch")]
+        pitch = simulate_channels(item, Realisation(count=400, step=0.5))["PtfmPitch"]
         np.testing.assert_allclose(np.radians(series.to_pandas()["PtfmPitch"]), pitch, rtol=1e-12)
 
     def test_figures_of_chosen_channels(self, oc4_loads):

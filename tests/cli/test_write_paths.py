@@ -195,7 +195,7 @@ def test_load_case_name_stays_in_the_folder(cli, trial, private):
     study = trial()
     study.write_text(study.read_text().replace("\nsea ", "\nx/../../../private/a "))
     assert cli("simulate", study, "--duration", 100, "-o", "out").code == 0
-    assert [p.suffix for p in Path("out").iterdir()] == [".csv"]
+    assert sorted(p.suffix for p in Path("out").iterdir()) == [".csv", ".outb"]
 
 
 def test_planted_report_deletes_nothing(cli, private):

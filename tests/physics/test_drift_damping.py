@@ -5,7 +5,9 @@ from dataclasses import replace
 import numpy as np
 import pytest
 from hydro_cases import with_wave_drift
+from periodic import periodic_motion
 
+from model import fourier
 from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState, wave_spectrum
 from model.frequencies import frequency_grid, integration_weights
@@ -14,7 +16,6 @@ from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record, with_drift_of
 from model.system.assemble import equilibrium
 from model.system.response import solve
-from model.timeseries.harmonic_balance import record_model, solve_record
 
 MASS, NATURAL, DRAG = 1000.0, 0.15, 20.0  # kg, rad/s, kg/m
 BAND = (0.5, 1.1)  # rad/s, of the waves
@@ -66,20 +67,19 @@ def test_slow_drift_is_that_of_the_drag_force_itself(floater):
     mean, count, step = equilibrium(system), 8192, 0.7
     response = solve(system, mean, spectra, drag="third_order")
     linear = solve(system, mean, spectra)
-    ready = record_model(system, mean, count, step, 0.0, linear.drag_damping, highest=4.0)
-    waves = np.interp(ready.omega, spectra.omega, spectra.wave_spectrum[0])
-    size = np.sqrt(2 * waves * ready.omega[0]) * count / 2
-    rng, slow, variances, forces = np.random.default_rng(2), ready.omega < SLOW, [], []
+    omega = fourier.harmonics(count, step)[:-1]
+    size = np.sqrt(2 * np.interp(omega, spectra.omega, spectra.wave_spectrum[0], 0.0) * omega[1])
+    stiffness = fourier.interpolated(omega, spectra.omega, linear.dynamic_stiffness[:, 0, 0])
+    rng, slow = np.random.default_rng(2), (omega > 0) & (omega < SLOW)
+    variances, forces = [], []
     for _ in range(40):
-        lines = np.zeros(count // 2 + 1, complex)
-        lines[1 : 1 + len(size)] = size * np.exp(2j * np.pi * rng.uniform(size=len(size)))
-        force = force_in_record(drift, 0.0, np.fft.irfft(lines, count), step)
-        exact = solve_record(ready, np.fft.irfft(lines, count), added_force=force).amplitude[:, 0]
-        lines[1 : 1 + len(size)] = 1j * ready.omega * exact
-        velocity = np.fft.irfft(lines, count)
+        elevation = fourier.series(size * fourier.random_phasors(rng, len(size)), count)
+        force = force_in_record(drift, 0.0, elevation, step)
+        exact = periodic_motion(system, mean, linear.forces, elevation, step, force)[:, 0]
+        velocity = fourier.series(1j * omega * exact, count)
         forces.append(-DRAG * np.mean(np.abs(velocity) * velocity))
-        plain = ready.receptance[:, 0, 0] * np.fft.rfft(force[:, 2])[1 : 1 + len(size)]
-        variances.append([(np.abs(a[slow]) ** 2).sum() for a in (exact, plain)])
+        plain = fourier.amplitudes(force[:, 2])[:-1][slow] / stiffness[slow]
+        variances.append([(np.abs(a) ** 2).sum() for a in (exact[slow], plain)])
     expected = np.divide(*np.mean(variances, axis=0))
     assert slow_variance(response) / slow_variance(linear) == pytest.approx(expected, abs=0.02)
     assert response.drift_drag.mean_force[2] == pytest.approx(np.mean(forces), rel=0.06)

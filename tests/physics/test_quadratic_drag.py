@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
+from periodic import periodic_motion
 from scipy.integrate import solve_ivp
 
+from model import fourier
 from model.hydro.drag.elements import no_drag
-from model.loads.channels import linear_outputs
 from model.system.assemble import equilibrium
-from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
 
 MASS, STIFFNESS, LINEAR, PUSH, FACTOR = 2.0e6, 8.0e4, 1.2e4, 3.0e4, 4.0e4
 STEP, COUNT = 0.5, 2000
@@ -37,11 +37,10 @@ def waves(amplitude, omega):
 
 
 def heave(body, elevation, damping=3e4):
-    """Heave, and the response that it comes from; damping starts the iteration."""
-    mean = equilibrium(body)
-    prepared = record_model(body, mean, COUNT, STEP, 0.0, np.diag([0, 0, damping, 0, 0, 0]))
-    found = solve_record(prepared, elevation)
-    return record_channels(linear_outputs(body, mean, None), found, ["PtfmHeave"])[:, 0], found
+    """Return the heave (t,); the damping is that of the linear part of the drag."""
+    results = {"Morison drag": np.diag([0, 0, damping, 0, 0, 0])}
+    motion = periodic_motion(body, equilibrium(body), results, elevation, STEP)
+    return fourier.series(motion[:, 2], COUNT)
 
 
 @pytest.mark.parametrize("frequency", [0.12, 0.2, 0.35])
@@ -50,7 +49,7 @@ def test_regular_waves_against_time_integration(body, frequency):
     above.
     """
     elevation, omega = waves(2.0, frequency)
-    ours, _ = heave(body, elevation)
+    ours = heave(body, elevation)
 
     def rates(t, y):
         return [
@@ -78,33 +77,28 @@ def test_regular_waves_against_time_integration(body, frequency):
 
 def test_a_quadratic_damping_matrix_is_drag_like_any_other(body):
     elevation, _ = waves(2.0, 0.2)
-    expected, _ = heave(body, elevation)
+    expected = heave(body, elevation)
     matrix = np.diag([0, 0, FACTOR, 0, 0, 0])
-    found, _ = heave(replace(body, drag=no_drag(), quadratic_damping=matrix), elevation)
+    found = heave(replace(body, drag=no_drag(), quadratic_damping=matrix), elevation)
     assert found == pytest.approx(expected, abs=1e-3 * np.abs(expected).max())  # the tolerance
 
 
 def test_without_drag_it_is_the_linear_response(body):
     elevation, omega = waves(2.0, 0.3)
     free = replace(body, drag=no_drag())
-    ours, found = heave(free, elevation, damping=0.0)
+    ours = heave(free, elevation, damping=0.0)
     expected = 2.0 * PUSH / abs(STIFFNESS - omega**2 * MASS + 1j * omega * LINEAR)
     assert np.abs(ours).max() == pytest.approx(expected, rel=1e-3)
-    assert found.iterations <= 2
 
 
-def test_a_start_from_the_answer_is_the_answer(body):
-    """Prepared once for many records; from the solution the iteration ends at once."""
-    mean = equilibrium(body)
-    ready = record_model(
-        body, mean, COUNT, STEP, 0.0, np.zeros((6, 6)) + np.diag([0, 0, 3e4, 0, 0, 0])
-    )
+def test_the_linear_part_does_not_change_the_result(body):
+    """Within the tolerance of the iteration, 0.3 %, in both solutions."""
     elevation, _ = waves(2.0, 0.2)
-    first = solve_record(ready, elevation)
-    again = solve_record(ready, elevation, start=first.amplitude)
-    assert again.iterations == 1
-    assert np.allclose(
-        first.amplitude, again.amplitude, rtol=1e-3, atol=1e-4 * np.abs(first.amplitude).max()
-    )
-    with pytest.raises(ValueError, match="prepared for 2000 samples, the record has 100"):
-        solve_record(ready, elevation[:100])
+    expected = heave(body, elevation, damping=1e4)
+    assert heave(body, elevation, damping=6e4) == pytest.approx(expected, abs=6e-3 * expected.max())
+
+
+def test_an_iteration_that_does_not_converge_is_an_error(body, monkeypatch):
+    monkeypatch.setattr("model.dynamics.harmonic_balance.MAX_ITERATIONS", 1)
+    with pytest.raises(ValueError, match="does not converge: heave"):
+        heave(body, waves(2.0, 0.2)[0], damping=0.0)

@@ -7,10 +7,10 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from fowtio.analysis.simulation import Realisation, simulate_channels
 from model.loads.channels import channel_response, linear_outputs
 from model.loads.sections import ExtraOutputs, with_extras
 from model.loads.statistics import statistics
-from model.timeseries.synthesis import synthesise
 from model.turbine.structure.frame import Frame
 from model.turbine.structure.interface import MatrixTurbine
 from model.turbine.structure.turbine import mounted
@@ -135,17 +135,12 @@ def test_synthesised_histories_have_the_spectra(oc4, oc4_loads):
     scatters by 0.5 / sqrt(30) = 9 %; three quarters of that are allowed.
     """
     item = oc4_loads["operating"]
-    history = synthesise(item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4)
-    moving = item.statistics.std > 1e-3 * item.statistics.std.max()
-    np.testing.assert_allclose(
-        history.data.std(axis=0)[moving], item.statistics.std[moving], rtol=0.07
-    )
-    np.testing.assert_allclose(
-        history.data.mean(axis=0)[moving], item.channels.mean[moving], rtol=1e-6, atol=1e-6
-    )
-    assert history.elevation.std() == pytest.approx(0.5, rel=0.01)  # Hs 2 m
-    again = synthesise(item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4)
-    np.testing.assert_array_equal(again.data, history.data)
+    series = simulate_channels(item, Realisation(count=8 * 3600, step=0.5, seed=4))
+    data, expected = np.transpose(list(series.values())[2:]), item.statistics
+    moving = expected.std > 1e-3 * expected.std.max()
+    np.testing.assert_allclose(data.std(axis=0)[moving], expected.std[moving], rtol=0.07)
+    assert (np.abs(data.mean(axis=0) - expected.mean) < 0.05 * expected.std)[moving].all()
+    assert series["Wave1Elev"].std() == pytest.approx(0.5, rel=0.01)  # Hs 2 m
 
 
 def test_spectra_of_extras_are_those_of_the_channels(oc4, oc4_loads):

@@ -6,7 +6,9 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
+from periodic import periodic_motion
 
+from model import fourier
 from model.dynamics.dofs import RigidMotion
 from model.dynamics.excitation import input_spectra
 from model.dynamics.settings import Settings
@@ -18,7 +20,6 @@ from model.hydro.drag.linearisation import QuadraticDamping
 from model.hydro.drag.third_order import C3, PlatformRates, group_elements, third_order_terms
 from model.system.assemble import equilibrium
 from model.system.response import solve
-from model.timeseries.harmonic_balance import record_model, solve_record
 
 MASS, OMEGA = 1000.0, 1.0  # kg, rad/s
 BAND = (0.02, 0.45)  # Hz, of the white noise: 0.13 to 2.8 times the natural frequency
@@ -117,19 +118,16 @@ def test_coherence_and_response_are_those_of_the_drag_force_itself(simple_body, 
     mean = equilibrium(system)
     response = solve(system, mean, drive, drag="third_order")
     count, step, records = 4096, 0.7, 150
-    ready = record_model(system, mean, count, step, 0.0, response.drag_damping, highest=4.4)
-    waves = np.interp(ready.omega, drive.omega, drive.wave_spectrum[0])
-    inside = (ready.omega > 2 * np.pi * BAND[0]) & (ready.omega < 2 * np.pi * BAND[1])
-    amplitude = np.where(inside, np.sqrt(2 * waves * ready.omega[0]), 0.0) * count / 2
+    omega = fourier.harmonics(count, step)[:-1]
+    inside = (omega > 2 * np.pi * BAND[0]) & (omega < 2 * np.pi * BAND[1])
+    amplitude = np.sqrt(2 * np.interp(omega, drive.omega, drive.wave_spectrum[0]) * omega[1])
     rng = np.random.default_rng(11)
     transfer = []
     for _ in range(records):
-        lines = amplitude * np.exp(2j * np.pi * rng.uniform(size=len(amplitude)))
-        full = np.zeros(count // 2 + 1, complex)
-        full[1 : 1 + len(lines)] = lines
-        found = solve_record(ready, np.fft.irfft(full, count)).amplitude[:, 0]
-        transfer.append(found[inside] / lines[inside])
-    transfer, omega = np.array(transfer), ready.omega[inside]
+        lines = inside * amplitude * fourier.random_phasors(rng, len(omega))
+        motion = periodic_motion(system, mean, response.forces, fourier.series(lines, count), step)
+        transfer.append(motion[inside, 0] / lines[inside])
+    transfer, omega = np.array(transfer), omega[inside]
     near = np.abs(omega - OMEGA) < 0.03
     coherent = np.abs(transfer.mean(axis=0))[near] ** 2
     whole = (np.abs(transfer) ** 2).mean(axis=0)[near]

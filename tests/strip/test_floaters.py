@@ -8,11 +8,11 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.edit import set_table, set_values
 from model.environment.sea import wave_spectrum
-from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
 
 
 @pytest.fixture
@@ -46,18 +46,10 @@ def warnings(results):
 
 def nonlinear_std(result, elevation, channels):
     """Return standard deviations by harmonic balance, for a record with steps of 1 s."""
-    point, response = result.point, result.response
-    model = record_model(
-        point.system,
-        point.mean,
-        len(elevation),
-        1.0,
-        0.0,
-        response.drag_damping,
-        highest=3.0,
-        restoring=response.restoring,
+    series = simulate_channels(
+        result, Realisation(count=len(elevation), step=1.0, elevation=elevation)
     )
-    return record_channels(point.outputs, solve_record(model, elevation), channels).std(axis=0)
+    return np.array([series[name].std() for name in channels])
 
 
 def test_drag_by_depth_in_a_current(oc4):

@@ -8,12 +8,12 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.load_cases import Parked
 from fowtio.study.references import Reference
 from model.environment.sea import wave_spectrum
-from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
 
 pytestmark = pytest.mark.extended
 
@@ -43,13 +43,13 @@ def test_a_storm_is_compared_with_quadratic_drag(storm):
     Sway, roll and yaw are noise in head waves and must not hold up the iteration. The wave spectrum
     is 1e-300 at low frequencies, where a ratio of spectra overflows.
     """
-    point, response = storm.points[0], solve_cases(storm)[0].response
-    prepared = record_model(point.system, point.mean, COUNT, STEP, 0.0, response.drag_damping)
+    result = solve_cases(storm)[0]
     series = []
     for seed in (0, 1):
         wave = wave_record(storm.cases[0].sea, seed)
-        motions = record_channels(point.outputs, solve_record(prepared, wave), list(CHANNELS))
-        data = np.column_stack([wave, motions])
+        given = Realisation(count=COUNT + 1, step=STEP, elevation=np.append(wave, wave[0]))
+        motions = simulate_channels(result, given)
+        data = np.column_stack([wave, *(motions[name][:-1] for name in CHANNELS)])
         series.append(
             TimeSeries(
                 time=np.arange(COUNT + 1) * STEP,
@@ -64,7 +64,6 @@ def test_a_storm_is_compared_with_quadratic_drag(storm):
         warnings.simplefilter("error", RuntimeWarning)
         found = fowtio.validate(storm, reference, series=series)
     for channel in found.channels:
-        # the iteration ends at a relative change of 1e-4
         assert abs(channel.std_error_quadratic_drag) < 1e-4
         assert channel.rao_error_quadratic_drag < 1e-3
         assert channel.rao_error < 0.1

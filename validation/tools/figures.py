@@ -92,7 +92,8 @@ OF_COMMANDS = {
     ),
     "calibrate": (["calibrate my_study/oc4.fowt"], "validation_decays.png"),
 }
-OF_PYTHON = ("state_space", "sweep", "extending", "couple")  # their examples save PAGE.png
+# Pages whose examples save PAGE.png
+OF_PYTHON = ("state_space", "simulate", "sweep", "extending", "couple")
 
 
 def draw(page: str) -> None:

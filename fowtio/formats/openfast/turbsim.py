@@ -9,7 +9,6 @@ grid follow each time step.
 from __future__ import annotations
 
 import struct
-from dataclasses import dataclass
 from pathlib import Path
 
 import numpy as np
@@ -17,52 +16,12 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
 from fowtio.formats.text import read_bytes
-from model.conventions import freeze
-from model.describe import brief_repr
+from model.environment.wind_field import WindField
 from model.interpolation import interpolate
 
 _IDS = {7: False, 8: True}
 _FASTEST = 300.0  # m/s
 _HEADER = struct.Struct("<h4i12fi")
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class WindField:
-    """A wind field on a grid normal to the mean wind.
-
-    Attributes
-    ----------
-    time : (t,) array
-        [s]
-    y, z : (a,), (b,) array
-        [m], y to the left looking downwind, z from the ground.
-    velocity : (t, b, a, 3) array
-        Along x, y, z [m/s].
-    mean_speed : float
-        At hub height, as the header says [m/s].
-    hub_height : float
-        [m]
-    """
-
-    time: np.ndarray
-    y: np.ndarray
-    z: np.ndarray
-    velocity: np.ndarray
-    mean_speed: float
-    hub_height: float
-    periodic: bool = False
-    description: str = ""
-    source: str = ""
-
-    __repr__ = brief_repr
-
-    def __post_init__(self):
-        freeze(self, time=("t",), y=("a",), z=("b",))
-        if self.velocity.shape != (len(self.time), len(self.z), len(self.y), 3):
-            raise ValueError(
-                f"velocity has shape {self.velocity.shape}, needs (times, heights, sides, 3)"
-            )
-        self.velocity.setflags(write=False)
 
 
 def _is_turbsim(head: bytes) -> bool:

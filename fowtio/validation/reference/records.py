@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import NamedTuple
 
 import numpy as np
@@ -38,7 +38,13 @@ from model.loads.channels import ROTOR_CHANNELS
 from model.timeseries.measurement import Propagation, median_frequency
 from model.turbine.structure.kinematics import ROOT_CHANNELS
 
-ROTOR = {"RotSpeed": "rad/s", "BldPitch1": "rad", "RtAeroMxh": "N m", "GenTq": "N m"}
+ROTOR = {
+    "RotSpeed": "rad/s",
+    "BldPitch1": "rad",
+    "RtAeroMxh": "N m",
+    "GenTq": "N m",
+    "Azimuth": "rad",
+}
 _INPUTS = {WAVE: "m", WIND: "m/s", WIND_Y: "m/s", THRUST: "N"}
 LIMIT = "limit"  # severity of a finding
 AT_REST = 1e-3  # of the largest standard deviation of the same unit
@@ -114,20 +120,6 @@ class Records:
     def duration(self) -> float:
         """Length of the shortest record without its transient [s]."""
         return (min(len(w) for w in self.waves) - self.start) * self.step
-
-    def only(self, k: int) -> Records:
-        """Return record k alone."""
-        one = slice(k, k + 1)
-        return replace(
-            self,
-            files=self.files[one],
-            waves=self.waves[one],
-            wind=self.wind and self.wind[one],
-            wind_x=self.wind_x and self.wind_x[one],
-            thrust=self.thrust and self.thrust[one],
-            rotor={name: values[one] for name, values in self.rotor.items()},
-            channels=self.channels[one],
-        )
 
     def cut(self, arrays: Sequence[np.ndarray]) -> list[np.ndarray]:
         """Return series of whole records without the transient."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 from scipy.integrate import cumulative_trapezoid
@@ -19,6 +20,7 @@ from model import fourier
 from model.dynamics.dofs import reindex
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
+from model.environment.wind_field import WindField
 from model.loads.channels import MOTION_CHANNELS, motion_from_channels
 from model.turbine.aero.performance import wind_from_load
 from model.turbine.control.response import ROTOR_SIGNALS
@@ -55,6 +57,32 @@ class RotorWind:
     series: list[np.ndarray]
     within: list[float]
     source: str
+
+
+def recorded_winds(
+    point: OperatingPoint, records: Records, fields: Sequence[Path]
+) -> tuple[list[dict[str, Any]], str] | None:
+    """Return the wind of each record as attributes of `Realisation`, and where it comes from.
+
+    Blade elements sample the wind fields. Without them a controlled rotor takes the
+    `recorded_rotor_wind`. The result is None if the wind is unknown.
+    """
+    if fields and point.system.linear_turbine.turbulence is not None:
+        each = (_field_and_start(point, records, k, path) for k, path in enumerate(fields))
+        return [{"field": field, "start": start} for field, start in each], FIELD
+    if point.controlled and (wind := recorded_rotor_wind(point, records, point.wind, fields)):
+        pairs = zip(wind.series, wind.within, strict=True)
+        return [{"rotor_wind": series, "within": within} for series, within in pairs], wind.source
+    return None
+
+
+def _field_and_start(
+    point: OperatingPoint, records: Records, k: int, path: Path
+) -> tuple[WindField, float]:
+    """Return a wind field, and its time [s] at which a record begins."""
+    field, hub = read_turbsim(path), records.wind_x and records.wind_x[k]
+    on_tower = replace(field, y=field.y + point.turbine.frame.inverse.position[1])
+    return field, start_in_field(on_tower, hub, records.step, point.operation.wind_heading)[0]
 
 
 def recorded_rotor_wind(
@@ -116,20 +144,16 @@ def _wind_of_field(
 ) -> tuple[np.ndarray, float]:
     """Return the mean wind over the turning blades (t,) in a record, and that within the disk."""
     assert isinstance(point.rotor, RotorSensitivity)
-    field, time = read_turbsim(path), np.arange(len(records.waves[k])) * records.step
+    field, start = _field_and_start(point, records, k, path)
+    time = np.arange(len(records.waves[k])) * records.step
     field = replace(field, y=field.y + point.turbine.frame.inverse.position[1])  # from the tower
-    hub = None if records.wind_x is None else records.wind_x[k]
-    start, _ = start_in_field(field, hub, records.step, point.operation.wind_heading)
     speed = records.rotor["RotSpeed"][k] if "RotSpeed" in records.rotor else point.rotor.rotor_speed
     azimuth = np.cumsum(np.broadcast_to(speed, len(time))) * records.step
     step = field.time[1]  # the samples cover the whole field, and a record that outlasts it
     samples = step * np.arange(max(len(field.time), np.ceil((start + time[-1]) / step) + 1))
     wind = wind_over_rotor(field, point.rotor, samples, np.interp(samples - start, time, azimuth))
     effective, at_hub = np.interp(time + start, samples, wind), hub_wind(field)[:, 0]
-    whole = wind[-len(field.time) :]
-    if point.system.linear_turbine.loads_blades:  # it has the loads of the shear
-        effective += at_hub.mean() - whole.mean()
-    return effective, _within(at_hub, whole)
+    return effective, _within(at_hub, wind[-len(field.time) :])
 
 
 def _without_harmonics(

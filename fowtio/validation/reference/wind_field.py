@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import numpy as np
 
-from fowtio.formats.openfast.turbsim import WindField, hub_wind
+from fowtio.formats.openfast.turbsim import hub_wind
 from model import fourier
 from model.environment.rotor_wind import RotorSensitivity
+from model.environment.wind_field import WindField
 
 SAME = 0.99  # minimum correlation of the winds at the hub when a record was made with a field
 
@@ -62,7 +63,7 @@ def start_in_field(
         Of both winds at the hub, 0 without that of the record.
     """
     if hub is None:
-        return (0.0 if field.periodic else float(field.y[-1] / field.mean_speed)), 0.0
+        return field.lead, 0.0
     known = hub_wind(field) @ [np.cos(heading), -np.sin(heading), 0.0]
     apart = float(field.time[1])
     time = np.arange(len(hub)) * step

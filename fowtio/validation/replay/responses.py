@@ -2,34 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from typing import Any
 
 import numpy as np
 from scipy.fft import next_fast_len
 
-from fowtio.errors import ModelError
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.progress import log
 from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
 from fowtio.validation.reference.records import Records
-from fowtio.validation.reference.rotor_wind import RotorWind
-from fowtio.validation.replay.closed_loop import OperationInRecord
 from fowtio.validation.replay.drift import whole, with_drift_of_records
 from fowtio.validation.replay.transfer import MEMORY, TransferModel
 from model import fourier
 from model.hydro.convolution import convolved_radiation
-from model.hydro.slow_drift import force_in_record
 from model.loads.fatigue import stress_moments
 from model.loads.statistics import Statistics, moment_statistics, with_periodic, with_range_factor
 from model.loads.synthesis import range_factor
 from model.timeseries.errors import seen_by_record
 from model.timeseries.estimation import Estimate, estimate
-from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
 from model.timeseries.reconstruct import driven_by
+from model.timeseries.sampling import ratio
 
 THRUST_TOP = 0.2  # Hz: below the passing of the blades
-WORKERS = 2
 OTHER_STARTS = 8  # replays after other waves, which show the effect of the unknown initial state
 _THRUST_WIND = "the low-frequency rotor-effective wind speed, computed from thrust and hub motion"
 
@@ -79,13 +76,13 @@ class Replay:
     Attributes
     ----------
     statistics : Statistics or SampleStatistics
-        From spectra, or from time series in closed loop.
+        From spectra, or from simulated time series.
     from_reference : tuple of str
         Everything that the replay takes from the reference.
     each : tuple of SampleStatistics
-        In the inputs of each record; only of a turbine in operation.
+        In the inputs of each record; only of a simulation.
     random_fraction : (c,) array, or None
-        Fraction of the variance in operation that follows neither waves nor wind of the records.
+        Fraction of the variance of a simulation that follows neither waves nor wind of the records.
     std_hub_wind : (c,) array, or None
         Standard deviations in the wind of the load case, scaled to the spectrum of the records at
         the hub.
@@ -228,43 +225,64 @@ def replay_spectra(model: TransferModel, records: Records, reference: Estimate) 
     )
 
 
-def replay_closed_loop(
-    model: TransferModel, records: Records, wind: RotorWind, found: Sequence[OperationInRecord]
+def replay_in_wind(
+    model: TransferModel,
+    records: Records,
+    reference: Estimate,
+    winds: Sequence[Mapping[str, Any]],
+    source: str,
 ) -> Replay:
-    """Replay the records of a turbine in operation.
+    """Simulate the model in the waves and the wind of each record.
 
     Parameters
     ----------
-    found : sequence of OperationInRecord
-        The model in each of them.
+    winds : sequence of mapping
+        For each record, the attributes of `Realisation` that describe its wind.
+    source : str
+        What the wind was taken from.
     """
-    each = tuple(
-        of_all([counted(draw, records.step, model.names) for draw in one.series], model.names)
-        for one in found
-    )
-
-    def spectrum(draws: Sequence[Sequence[np.ndarray]]) -> np.ndarray:
-        inputs = records.cut(records.waves)
-        waves = [wave for wave, own in zip(inputs, draws, strict=True) for _ in own]
-        return estimate(
-            waves, [draw for own in draws for draw in own], records.step, model.segment
-        ).output_spectrum
-
+    azimuths = records.rotor.get("Azimuth", [None] * len(winds))
+    simulated = [
+        _simulated(model.prediction, records, k, azimuth=azimuths[k], **wind)
+        for k, wind in enumerate(winds)
+    ]
+    series = [_compared(one, records) for one in simulated]
+    each = tuple(counted(one, records.step, model.names) for one in series)
+    statistics = of_all(each, model.names)
+    # Without a field, the wind inputs other than the rotor-effective one have random phases.
+    random = model.std(model.of_cross_wind) ** 2 * ("field" not in winds[0])
+    spectra = estimate(records.cut(records.waves), series, records.step, model.segment)
+    of_waves, _ = model.response_spectra(_recorded_waves(model, reference), model.wind)
     return Replay(
-        statistics=of_all(each, model.names),
+        statistics=statistics,
         from_reference=(
             "the wave elevation",
-            f"the rotor-effective wind speed and its mean, computed from {wind.source}",
-            *(["the initial surge position and velocity"] if "PtfmSurge" in model.names else []),
+            f"the wind, from {source}",
+            *(["the azimuth of the rotor"] if "Azimuth" in records.rotor else []),
         ),
         each=each,
-        random_fraction=np.mean([one.random_fraction for one in found], axis=0),
-        spectrum=spectrum([list(one.series) for one in found]),
-        wave_spectrum=spectrum([[one.by_waves] for one in found]),
-        series=[one.series[0] for one in found],
-        rotor_wind=wind.series,
-        rotor_wind_source=wind.source,
+        random_fraction=np.minimum(ratio(random, statistics.std**2), 1.0),
+        spectrum=spectra.output_spectrum,
+        wave_spectrum=model.through_window(of_waves),
+        series=series,
+        rotor_wind=[one["RotorWind"] for one in simulated],
+        rotor_wind_source=source,
     )
+
+
+def _simulated(
+    result: LoadCaseResult, records: Records, k: int, **wind: Any
+) -> dict[str, np.ndarray]:
+    """Return the `simulate_channels` in the waves of a record."""
+    log.info(f"simulating record {k + 1} of {len(records.waves)}")
+    waves = records.waves[k]
+    given = Realisation(count=len(waves), step=records.step, seed=k, elevation=waves, **wind)
+    return simulate_channels(result, given)
+
+
+def _compared(series: Mapping[str, np.ndarray], records: Records) -> np.ndarray:
+    """Return the channels (t, c) of the records among simulated ones, after the transient."""
+    return np.column_stack([series[name][records.start :] for name in records.names])
 
 
 def _statistics(
@@ -341,7 +359,7 @@ def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] |
 def respond_with_quadratic_drag(
     model: TransferModel, records: Records, *, radiation_memory: tuple[float, float] | None
 ) -> dict[str, RecordsResponse]:
-    """Solve every wave record with quadratic drag instead of its linearisation.
+    """Simulate every wave record with quadratic drag and the other nonlinear forces.
 
     Parameters
     ----------
@@ -360,53 +378,19 @@ def respond_with_quadratic_drag(
     ModelError
         The iteration does not converge on a record.
     """
-    point = model.point
-    systems = {"quadratic_drag": point.system}
+    result, system = model.prediction, model.point.system
+    variants = {"quadratic_drag": result}
     if radiation_memory is not None:
-        hydro = convolved_radiation(point.system.hydro, *radiation_memory)
-        systems["memory"] = replace(point.system, hydro=hydro)
-    heading = float(model.response.excitation.heading[model.main_heading])
-    damping = model.response.drag_damping
-    prepared = {
-        samples: [
-            record_model(
-                system,
-                point.mean,
-                samples,
-                records.step,
-                heading,
-                damping,
-                restoring=model.response.restoring,
-                lines=model.response.lines,
-            )
-            for system in systems.values()
+        system = replace(system, hydro=convolved_radiation(system.hydro, *radiation_memory))
+        variants["memory"] = replace(result, point=replace(model.point, system=system))
+    responses = {}
+    for name, variant in variants.items():
+        series = [
+            _compared(_simulated(variant, records, k), records) for k in range(len(records.waves))
         ]
-        for samples in {len(w) - 1 for w in records.waves}
-    }
-
-    def solve(k: int) -> list[np.ndarray]:
-        log.info(f"quadratic drag on record {k + 1} of {len(records.waves)}")
-        out, start, elevation = [], None, records.waves[k][:-1]
-        force = None
-        if model.prediction.drift is not None:
-            force = force_in_record(model.prediction.drift, heading, elevation, records.step)
-        for system in prepared[len(elevation)]:
-            try:
-                response = solve_record(system, elevation, added_force=force, start=start)
-            except ValueError as error:
-                raise ModelError(f"{records.files[k]}: {error}") from None
-            start = response.amplitude
-            out.append(record_channels(model.outputs, response, records.names)[records.start :])
-        return out
-
-    with ThreadPoolExecutor(WORKERS) as pool:
-        solved = list(pool.map(solve, range(len(records.waves))))
-    waves = [w[:-1] for w in records.cut(records.waves)]
-    estimates = {
-        name: estimate(waves, [s[k] for s in solved], records.step, model.segment)
-        for k, name in enumerate(systems)
-    }
-    return {name: RecordsResponse(std=e.std, rao=e.energy_rao) for name, e in estimates.items()}
+        spectra = estimate(records.cut(records.waves), series, records.step, model.segment)
+        responses[name] = RecordsResponse(std=spectra.std, rao=spectra.energy_rao)
+    return responses
 
 
 def _rao(model: TransferModel) -> tuple[np.ndarray, np.ndarray]:

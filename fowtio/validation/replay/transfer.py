@@ -283,11 +283,6 @@ def uniform_spectra(result: LoadCaseResult, names: Sequence[str], hertz: np.ndar
     return _in_bands(spectra * 2 * np.pi, result.omega, hertz)
 
 
-def with_response(model: TransferModel, response: Response) -> TransferModel:
-    """Return the model of a load case with another solution, zero above its frequencies."""
-    return replace(model, **_solution(model.point, response, model.names, model.frequency))
-
-
 def _solution(
     point: OperatingPoint, response: Response, names: Sequence[str], frequency: np.ndarray
 ) -> dict[str, Any]:

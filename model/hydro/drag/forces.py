@@ -4,15 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
-from typing import Self, TypeGuard
+from typing import Any, Self, TypeGuard
 
 import numpy as np
 
 from model.conventions import STANDARD_GRAVITY
 from model.dynamics.dofs import PLATFORM, Body, Dofs
 from model.dynamics.excitation import Excitation
-from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
+from model.dynamics.force import (
+    Force,
+    LinearisedForce,
+    LinearTerms,
+    NonlinearForce,
+    relative_change,
+)
 from model.dynamics.motion import Motion
+from model.dynamics.periodic_record import PeriodicRecord
 from model.frequencies import integration_weights
 from model.hydro.drag.drift_damping import DriftDrag, changed_spectra, drag_in_groups, slow_drift
 from model.hydro.drag.elements import DragMembers, high_pass, joined_drag
@@ -146,6 +153,47 @@ class MorisonDrag(Force):
         if self.cutoff:
             return _FilteredDrag(self.problem(excitation), self, excitation.omega)
         return _LinearDrag(self.problem(excitation))
+
+    def in_time(
+        self, record: PeriodicRecord, position: np.ndarray, result: np.ndarray
+    ) -> NonlinearForce:
+        """Return the quadratic drag of the relative velocity, about its linearised damping."""
+        return _QuadraticDrag(self, record, result)
+
+
+def _signed_squares(velocity: np.ndarray, one_sided: np.ndarray) -> np.ndarray:
+    """Return |u| u (t, 2 e) of the velocities (t, 2 e) of e elements; see `DragMembers`."""
+    first, second = velocity[:, ::2], velocity[:, 1::2]
+    speed = np.sqrt(first**2 + second**2) + one_sided.astype(velocity.dtype) * first
+    return speed.repeat(2, axis=1) * velocity
+
+
+class _QuadraticDrag(NonlinearForce):
+    def __init__(self, drag: MorisonDrag, record: PeriodicRecord, damping: np.ndarray):
+        self.record = record
+        self.damping = damping
+        self.linear_part = LinearTerms(damping=damping)
+        problem = drag.problem(record.grid.batched())
+        self.quadratic = problem.quadratic
+        self.elements = elements = problem.elements.rounded()
+        self.filter = np.r_[0.0, high_pass(record.omega[1:], drag.cutoff)][:, None]
+        water = self.filter * record.in_waves(elements.water[0].transpose(2, 0, 1))
+        current = np.zeros(elements.factors.size) if elements.current is None else elements.current
+        self.water = record.series(water.astype(np.complex64)) @ elements.selection
+        self.water += current.ravel()
+        self.steady = self._force(current.reshape(1, -1))
+
+    def _force(self, relative: np.ndarray) -> np.ndarray:
+        per_square = self.elements.factors.reshape(-1, 1) * self.elements.motion[0]
+        squares = _signed_squares(relative, self.elements.one_sided[0])
+        return squares @ per_square.astype(relative.dtype)
+
+    def residual(self, motion: np.ndarray) -> np.ndarray:
+        record, velocity = self.record, self.record.rate(motion)
+        filtered = record.series(self.filter * velocity).astype(np.float32)
+        force = self._force(self.water - filtered @ self.elements.motion[0].T) - self.steady
+        force += self.quadratic.force(record.series(velocity).T).T
+        return record.amplitudes(force) + velocity @ self.damping.T
 
 
 @dataclass(frozen=True, eq=False)
@@ -388,6 +436,27 @@ class SplashZoneDrag(Force):
         if _has_qtf(excitation) and not any(self.surface.current):
             return LinearTerms()
         return _SplashZone(self.surface, excitation)
+
+    def in_time(self, record: PeriodicRecord, position: np.ndarray, result: Any) -> NonlinearForce:
+        """Return the drag at still water times the relative wave elevation."""
+        return _WettedDrag(self.surface, record)
+
+
+class _WettedDrag(NonlinearForce):
+    def __init__(self, surface: SurfaceDrag, record: PeriodicRecord):
+        self.surface = surface
+        self.record = record
+        waves = [np.vstack(surface.in_waves(record.grid.omega, h)) for h in record.heading]
+        self.waves = record.in_waves(np.transpose(waves))  # velocities, then elevations
+
+    def residual(self, motion: np.ndarray) -> np.ndarray:
+        surface, record = self.surface, self.record
+        body = np.hstack([record.rate(motion) @ surface.motion.T, motion @ surface.rise.T])
+        body[0] = 0.0  # the members are wetted up to the mean water level
+        velocity, elevation = np.hsplit(record.series(self.waves - body), [len(surface.motion)])
+        squares = _signed_squares(velocity + surface.flow.ravel(), surface.members.one_sided)
+        wetted = squares * elevation.repeat(2, axis=1) * surface.members.factors.ravel()
+        return record.amplitudes(wetted @ surface.motion)
 
 
 class _SplashZone(LinearisedForce):

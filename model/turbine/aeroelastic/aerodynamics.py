@@ -68,7 +68,7 @@ class Airflow:
     inflow: DynamicInflow | None = None
 
 
-class _Elements:
+class BladeElementsInPose:
     """The blade elements of a pose: axes (b, a, e, 2, 3), attitude and relative wind."""
 
     def __init__(self, state: MeanState, air: Airflow, pose: Pose):
@@ -136,9 +136,9 @@ class AerodynamicLoads:
     air: Airflow
 
     @cached_property
-    def elements(self) -> _Elements:
+    def elements(self) -> BladeElementsInPose:
         """The blade elements in the mean pose."""
-        return _Elements(self.state, self.air, self.state.pose)
+        return BladeElementsInPose(self.state, self.air, self.state.pose)
 
     @cached_property
     def _variation(self) -> NDArray:
@@ -278,8 +278,8 @@ class AerodynamicLoads:
         return np.tensordot(flow, self.sensitivity, ((1, 2, 3), (0, 1, 3))) / flow.shape[1]
 
     @cached_property
-    def _varied(self) -> _Elements:
-        return _Elements(self.state, self.air, self.state.varied)
+    def _varied(self) -> BladeElementsInPose:
+        return BladeElementsInPose(self.state, self.air, self.state.varied)
 
     @cached_property
     def flow_by_motion(self) -> tuple[NDArray, NDArray]:
@@ -322,6 +322,11 @@ class AerodynamicLoads:
             lag = self.element_lag(self.state.rotor_speed * np.arange(len(lines)))
             force += np.fft.irfft((lag @ lines[..., None])[..., 0], len(force), axis=0)
         return np.einsum("aepi,aei->ap", self.refined(self.unit_loads), force)
+
+    @cached_property
+    def undisturbed(self) -> NDArray:
+        """Rows (a, p) of one blade over the azimuths, without the tower influence and the lags."""
+        return self.elements.loads(self._forces[0][None])[0]
 
     def _tower_influence(self) -> NDArray:
         """Return the change of the flow due to the tower at the refined azimuths."""

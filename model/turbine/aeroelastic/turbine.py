@@ -190,7 +190,7 @@ class AeroelasticTurbine(LinearTurbine):
         return np.array([float(dof == other) for other in self.dofs])
 
     @cached_property
-    def _columns(self) -> NDArray:
+    def columns(self) -> NDArray:
         """Matrices (3, 23, q) of the coordinates x = P y and their rates x' = V y + W y'.
 
         In closed loop, `rotor_speed` is the angular momentum of rotor and generator over their
@@ -212,7 +212,7 @@ class AeroelasticTurbine(LinearTurbine):
     def _open_loop(self) -> LinearLoads:
         """All rows of the kinematics per degree of freedom, with linear aerodynamics."""
         total = self._structural
-        position, velocity, rates = self._columns
+        position, velocity, rates = self.columns
         if self.air is not None:
             total = total + self.aerodynamic.rotor + self.aerodynamic.tower
         stiffness = total.stiffness @ position + total.damping @ velocity
@@ -249,7 +249,7 @@ class AeroelasticTurbine(LinearTurbine):
         return rows @ np.linalg.inv(rows[self._hub])
 
     @cached_property
-    def _rows(self) -> NDArray:
+    def row_selection(self) -> NDArray:
         """The equations of the degrees of freedom, then the channels (q + c, p), per row."""
         # The speed of an idling rotor follows from the balance of torque on the generator.
         renamed = {_SPEED: COORDINATES[GENERATOR]} if self.idling else {}
@@ -265,7 +265,7 @@ class AeroelasticTurbine(LinearTurbine):
         """Return the final rows (..., q + c, k) of rows (..., p, k) less a thrust (..., k)."""
         if self.signals is not None:
             loads = loads - self._shapes[:, :1] * thrust[..., None, :]
-        return self._rows @ loads
+        return self.row_selection @ loads
 
     @cached_property
     def _with_simulated_thrust(self) -> LinearLoads:
@@ -289,8 +289,8 @@ class AeroelasticTurbine(LinearTurbine):
         """The equations of the degrees of freedom, then the `channels` (q + c, q)."""
         q = len(self.dofs)
         total = self._open_loop if self.signals is None else self._with_simulated_thrust
-        loads = total.combined(self._rows)
-        _, velocity, rates = self._columns
+        loads = total.combined(self.row_selection)
+        _, velocity, rates = self.columns
 
         def set_channel(name: str, mean: float, by_position: NDArray, by_velocity: NDArray) -> None:
             row = q + self.channels.names.index(name)
@@ -326,7 +326,7 @@ class AeroelasticTurbine(LinearTurbine):
     def wind_loads(self) -> NDArray:
         """Rows (q + c, 4) per unit of the wind inputs, without lags and at constant signals."""
         if self.air is None:
-            return np.zeros((len(self._rows), WIND_INPUTS))
+            return np.zeros((len(self.row_selection), WIND_INPUTS))
         thrust = self._by_wind[0] * np.eye(WIND_INPUTS)[0]
         return self._less_thrust(np.add(*self.aerodynamic.wind_loads), thrust)
 
@@ -339,7 +339,7 @@ class AeroelasticTurbine(LinearTurbine):
     def by_pitch(self) -> NDArray:
         """Rows (q + c,) per radian of a blade pitch that is no degree of freedom, without lags."""
         stiffness = self._structural.stiffness + self.aerodynamic.rotor.stiffness
-        return -self._rows @ stiffness[:, PITCH]
+        return -self.row_selection @ stiffness[:, PITCH]
 
     @cached_property
     def channels(self) -> TurbineChannels:
@@ -413,7 +413,7 @@ class AeroelasticTurbine(LinearTurbine):
         """What the closed-loop simulation takes from the motion."""
         state = self.state
         pose = self.state.pose
-        rates = self._columns[2]
+        rates = self.columns[2]
         along = state.slope(state.varied.apex) @ pose.shaft[0, :, 0]
         pitch = state.slope(state.varied.nacelle[..., 2]) @ pose.nacelle[0, :, 0]
         return NacelleMotion(
@@ -422,7 +422,7 @@ class AeroelasticTurbine(LinearTurbine):
             pitch=state.widened(pitch) @ rates,
             blades=-self._relative_wind[1],
             facing=self._relative_wind[0],
-            slip=np.stack([self._columns[1, GENERATOR] - self._unit(_SPEED), rates[GENERATOR]]),
+            slip=np.stack([self.columns[1, GENERATOR] - self._unit(_SPEED), rates[GENERATOR]]),
             plant=self._plant,
         )
 
@@ -434,9 +434,8 @@ class AeroelasticTurbine(LinearTurbine):
         by_signal = -loads.stiffness[rows] - 1j * omega[:, None, None] * loads.damping[rows]
         by_wind = np.tile(self._by_wind + 0j, (len(omega), 1))
         if self._lag is not None:
-            by_motion, lagged = self._lagged(omega)
-            by_signal = by_signal + by_motion[:, rows]
-            by_wind = by_wind + lagged
+            by_signal = by_signal + self._lagged(omega)[:, rows]
+            by_wind = by_wind + self._hub_lag(omega)
         hub = np.concatenate([by_wind[..., None], by_signal[..., self._is_signal]], axis=-1)
         assert self.signals is not None
         speed, _, torque, power, _ = self.signals
@@ -448,7 +447,7 @@ class AeroelasticTurbine(LinearTurbine):
     def _lag(self) -> Lag | None:
         if self.air is None or not self.aerodynamic.has_lag:
             return None
-        return Lag(self.aerodynamic, self._columns[:2], self._columns[2])
+        return Lag(self.aerodynamic, self.columns[:2], self.columns[2])
 
     @property
     def has_lag(self) -> bool:
@@ -456,23 +455,27 @@ class AeroelasticTurbine(LinearTurbine):
         return self.air is not None and self.aerodynamic.has_lag
 
     @cached_by_grid
-    def _lagged(self, omega: NDArray) -> tuple[NDArray, NDArray]:
-        """Return the lag of the rows (n, p, q) per motion, and of the hub loads (n, 2) per wind."""
+    def _lagged(self, omega: NDArray) -> NDArray:
+        """Return the lag of the rows (n, p, q) per unit motion."""
         assert self._lag is not None
-        by_wind = self._lag.by_wind(omega, self._lag.patterns[:, :1], self._hub)
-        return self._lag.by_motion(omega), by_wind[..., 0]
+        return self._lag.by_motion(omega)
+
+    def _hub_lag(self, omega: NDArray) -> NDArray:
+        """Return the lag of thrust and torque (n, 2) per m/s of uniform wind."""
+        assert self._lag is not None
+        return self._lag.by_wind(omega, self._lag.patterns[:, :1], self._hub)[..., 0]
 
     @cached_by_grid
     def lag(self, omega: NDArray) -> NDArray:
         """Return the rows (n, q + c, q) per unit motion that `loads` lacks, at omega [rad/s]."""
-        loads, by_wind = self._lagged(omega)
+        loads = self._lagged(omega)
         if self.signals is not None:
             # The simulation has its own lags of thrust and torque, so these are subtracted.
             relative = self._relative_wind[0] + 1j * omega[:, None] * self._relative_wind[1]
             simulated = loads[:, self._hub] * self._is_signal
-            simulated += by_wind[..., None] * relative[:, None]
+            simulated += self._hub_lag(omega)[..., None] * relative[:, None]
             loads = self._balanced(loads - self._shapes @ simulated, 0.0)
-        return real_product(self._rows, loads)
+        return real_product(self.row_selection, loads)
 
     def _balanced(self, loads: NDArray, simulated: NDArray | float) -> NDArray:
         """Return rows (n, p, k) whose torque beyond the simulated (k,) accelerates the rotor."""
@@ -480,19 +483,28 @@ class AeroelasticTurbine(LinearTurbine):
         return loads - inertia / inertia[GENERATOR] * (loads[:, GENERATOR] - simulated)[:, None]
 
     @cached_property
+    def _needed(self) -> NDArray:
+        """Whether each row (p,) enters the equations, a channel or the simulation."""
+        needed = np.abs(self.row_selection).max(axis=0) > 0
+        needed[self._hub] = self.signals is not None
+        return needed
+
+    @property
+    def blade_weights(self) -> NDArray:
+        """See `wind_weights`; its sums of the flow are those of the lags."""
+        effective = np.eye(len(self._needed))[self._hub[1]] / self._by_wind[1]
+        sums = None if self._lag is None else self._lag.weights
+        return wind_weights(
+            self.aerodynamic, effective if self.operating else None, self._needed, sums
+        )
+
+    @cached_property
     def _turbulent(self) -> TurbulentLoads:
         assert self.turbulence is not None
         assert self.grid is not None
-        rows = np.eye(len(self.kinematics.rows))
-        effective = rows[self._hub[1]] / self._by_wind[1]
-        needed = np.abs(self._rows).max(axis=0) > 0
-        needed[self._hub] = self.signals is not None
-        if not self.aerodynamic.air.operating:
-            effective = None
-        sums = None if self._lag is None else self._lag.weights
-        weights = wind_weights(self.aerodynamic, effective, needed, sums)
+        weights = self.blade_weights
         return TurbulentLoads(
-            self.aerodynamic, self.turbulence, self.grid, weights, needed, self.speed_std
+            self.aerodynamic, self.turbulence, self.grid, weights, self._needed, self.speed_std
         )
 
     @cached_by_grid
@@ -500,17 +512,37 @@ class AeroelasticTurbine(LinearTurbine):
         """Return the spectra (k, n) of the wind inputs, and the rows (n, q + c, k) per unit."""
         patterns = [np.tile(w + 0j, (len(omega), 1, 1)) for w in self.aerodynamic.wind_loads]
         spectra, blades, tower = np.zeros((WIND_INPUTS, len(omega))), *patterns
-        sums = None
+        sums = None if self._lag is None else self._lag.patterns
         if self.turbulence is not None:
             spectra, blades, tower = self._turbulent.inputs(omega)
             blades, sums = np.split(blades, [tower.shape[1]], axis=1)
-        first = np.eye(len(spectra))[0]  # the rotor-effective wind speed, which the simulation has
-        if self._lag is not None:
-            blades = blades + self._lag.by_wind(omega, self._lag.patterns if sums is None else sums)
+        return spectra, self.wind_rows(omega, blades, sums, tower, np.eye(len(spectra))[0])
+
+    def wind_rows(
+        self,
+        omega: NDArray,
+        blades: NDArray,
+        sums: NDArray | None,
+        tower: NDArray,
+        effective: NDArray,
+    ) -> NDArray:
+        """Return the rows (n, q + c, k) of k winds, with lags and less the simulated loads.
+
+        Parameters
+        ----------
+        blades, tower : (n, p, k) complex array
+            Their rows without lags.
+        sums : (..., w, k) array
+            Of the flow, through which the lags act.
+        effective : (..., k) array
+            The rotor-effective wind speed, which the closed-loop simulation has.
+        """
+        if self._lag is not None and sums is not None:
+            blades = blades + self._lag.by_wind(omega, sums)
             if self.signals is not None:
-                blades -= self._shapes @ self._lagged(omega)[1][..., None] * first
-                blades = self._balanced(blades, self._by_wind[1] * first)
-        return spectra, self._less_thrust(blades + tower, self._by_wind[0] * first)
+                blades -= self._shapes @ self._hub_lag(omega)[..., None] * effective[..., None, :]
+                blades = self._balanced(blades, self._by_wind[1] * effective)
+        return self._less_thrust(blades + tower, self._by_wind[0] * effective)
 
     def excitation(
         self,
@@ -559,7 +591,7 @@ class AeroelasticTurbine(LinearTurbine):
         if self.air is not None:
             amplitudes[passing] += fourier.amplitudes(self.aerodynamic.periodic)[orders[passing]]
 
-        loads = amplitudes @ self._rows.T
+        loads = amplitudes @ self.row_selection.T
         if self.signals is not None:  # the periodic torque accelerates the rotor
             momentum = self._structural.mass[GENERATOR, GENERATOR] * self.state.rotor_speed
             loads[:, self.dofs.index(_SPEED)] = amplitudes[:, GENERATOR] / (1j * orders * momentum)

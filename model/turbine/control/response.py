@@ -155,9 +155,12 @@ class RotorResponse:
         if self.nacelle.plant is None or self.nacelle.controller is None:
             return np.pad(out, [(0, 0), (0, 0), (0, 1)])
         linear = self.nacelle.linear_loop(omega).copy()
-        weight = 1 / (1 + (omega / (_CROSSOVER * (self.nyquist or np.inf))) ** 4)
-        linear[..., :4] += weight[:, None, None] * (out - linear[..., :4])
+        linear[..., :4] += self.simulated_share(omega)[:, None, None] * (out - linear[..., :4])
         return linear
+
+    def simulated_share(self, omega: NDArray) -> NDArray:
+        """Return the weight (n,) of the simulation against the linear loop, at omega [rad/s]."""
+        return 1 / (1 + (omega / (_CROSSOVER * (self.nyquist or np.inf))) ** 4)
 
     def equations(self, omega: NDArray, dofs: Sequence[str]) -> tuple[NDArray, NDArray]:
         """Return the signals per unit displacement (n, k, q) and per unit of wind (n, k)."""

@@ -172,6 +172,15 @@ class Kinematics:
         orders = np.fft.rfftfreq(count, 1 / count)[:, None]
         return np.fft.irfft(1j * orders * np.fft.rfft(np.eye(count), axis=0), count, axis=0)
 
+    def shares(self, azimuth: NDArray) -> NDArray:
+        """Return the weights (t, blades, a) that interpolate values (a, ...) to each blade.
+
+        The interpolation is trigonometric, at azimuths (t,) of blade 1 [rad].
+        """
+        blades, count = self.structure.rotor.blades, len(self.azimuth)
+        angle = azimuth[:, None] + 2 * np.pi * np.arange(blades) / blades - self.azimuth[0]
+        return np.fft.irfft(np.exp(-1j * angle[..., None] * np.arange(count // 2 + 1)), count)
+
     def by_azimuth(self, values: NDArray) -> NDArray:
         """Return the derivative of values (b, a, ...) by the azimuth."""
         return (self.derivative @ values.reshape(*values.shape[:2], -1)).reshape(values.shape)

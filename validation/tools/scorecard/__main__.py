@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 from typing import Annotated
 
+import pandas as pd
 import typer
 
 from fowtio.atomic import atomic_folder, output_folder, write_file
@@ -15,8 +16,10 @@ from fowtio.report.document import Bullets, Document
 from fowtio.report.folder import write_document
 from fowtio.report.terminal import print_document, progress_line
 from validation.tools.scorecard.draw import FLOATERS, study_text
+from validation.tools.scorecard.paired import make_record, paired_cases, score_record
 from validation.tools.scorecard.report import BASELINE, FOLDER, publish, scorecard_document
 from validation.tools.scorecard.score import (
+    HOLDS,
     STUDY,
     all_scores,
     changes,
@@ -86,6 +89,32 @@ def references(
                 failures.append(f"{name}: {error}")
     if failures:
         raise ModelError("\n".join(failures))
+
+
+@app.command()
+def paired(
+    only: Annotated[str, typer.Argument(help="part of the names of the records")] = "",
+    out: OUT = None,
+    remake: Annotated[bool, typer.Option("--remake", help="run OpenFAST again")] = False,
+) -> None:
+    """Compare fowtio simulate with OpenFAST in the same waves and wind."""
+    out, program, scores = output_folder(out, "paired"), find_program(None), {}
+
+    def show(name: str, table: pd.DataFrame) -> None:
+        std, equivalent = table[["std_error", "del_error"]].abs().median()
+        held = (table["verdict"] == HOLDS).sum()
+        print(f"{name:20}{held:5} of {len(table):3}{std:8.1f}{equivalent:8.1f}", flush=True)
+
+    print(f"{'record':20}{'channels':>12}{'σ [%]':>8}{'DEL [%]':>8}")
+    for name, study, case in paired_cases(out, only):
+        if remake:
+            make_record(name, study, case, out, program)
+        scores[name] = score_record(name, study, case, out, program)
+        show(name, scores[name])
+    table = pd.concat(scores, names=["record"])
+    show("all", table)
+    show("in operation", table[~table.index.get_level_values("record").str.endswith("storm")])
+    write_file(out / "paired.csv", table.to_csv(float_format="%.5g"))
 
 
 @app.command()

@@ -1,0 +1,269 @@
+"""Time series of a load case: its model in one record of waves and wind, with nonlinear forces.
+
+The operating point and all linear terms are those of the frequency-domain result. Drag, catenaries,
+controller, large rotations and stalled blades add their residuals; see `harmonic_balance`.
+"""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass, replace
+
+import numpy as np
+
+from fowtio.analysis.analyse import with_rotor
+from fowtio.analysis.load_case import case_label
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.errors import ModelError
+from model import fourier
+from model.dynamics.dofs import reindex
+from model.dynamics.force import Force
+from model.dynamics.harmonic_balance import PeriodicResponse, solve_periodic
+from model.dynamics.periodic_record import PeriodicRecord
+from model.environment.wind_field import WindField, random_field
+from model.hydro.drag.forces import DriftDamping, MeanDrag, ThirdOrderDrag
+from model.hydro.forces import SecondOrderInRecord, SecondOrderWaves
+from model.loads.channels import (
+    LinearOutputs,
+    about_mean,
+    channel_rows,
+    channel_transfer,
+    join_outputs,
+)
+from model.mooring.line_force import DynamicMooring
+from model.system.response import system_forces
+from model.timeseries.large_motion import LargeRotations, StalledBlades
+from model.timeseries.wind_loads import (
+    WIND_STEP,
+    RecordedWind,
+    SimulatedController,
+    WindOfField,
+    WindOfInputs,
+)
+from model.turbine.aeroelastic.turbine import AeroelasticTurbine
+from model.turbine.control.forces import RotorFeedback, TurbulentWind
+from model.turbine.structure.kinematics import ROOT_CHANNELS
+
+SHORTEST_PERIOD = 200.0  # s at full scale; shorter records do not resolve the wave spectrum
+_TRANSITION = 100.0  # s at full scale, from the end of given waves to their beginning
+_LONGEST_STEP = 0.5  # s at full scale, that resolves the response to waves
+_LARGE_ROTATION = 0.03  # rad; above this σ, the residual of the rotations is iterated
+_GOLDEN = (5**0.5 - 1) / 2  # its multiples cover the unit interval evenly
+# These forces stand for statistics of the nonlinear ones, or the record has its own.
+_SPECTRAL = (ThirdOrderDrag, MeanDrag, DriftDamping, SecondOrderWaves, TurbulentWind, RotorFeedback)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Realisation:
+    """What is known of waves and wind at t instants. All else has random phases.
+
+    Attributes
+    ----------
+    count, step : int, float
+        The number t, and the time step [s].
+    elevation : (t,) array, optional
+        Of the waves at the origin [m].
+    field : WindField, optional
+        For a turbine with blade elements.
+    start : float
+        The time of the field that is at the origin at the first instant [s].
+    rotor_wind : (t,) array, optional
+        Rotor-effective wind speed [m/s], instead of a field.
+    within : float, optional
+        Standard deviation of the wind speed within the disk in that wind [m/s].
+    azimuth : (t,) array, optional
+        Of blade 1 [rad]. By default it follows from the simulated rotor speed.
+    """
+
+    count: int
+    step: float
+    seed: int = 1
+    elevation: np.ndarray | None = None
+    field: WindField | None = None
+    start: float = 0.0
+    rotor_wind: np.ndarray | None = None
+    within: float | None = None
+    azimuth: np.ndarray | None = None
+
+
+def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, np.ndarray]:
+    """Return Wave1Elev, RotorWind about its mean, and all channels (t,), in SI units.
+
+    The response is periodic. Unless the given waves and wind repeat, its beginning is therefore
+    the response to their end, and must be discarded as a transient is.
+
+    Raises
+    ------
+    ModelError
+        The iteration does not converge, or a force has no value in the motion.
+    """
+    point, rng = result.point, np.random.default_rng(given.seed)
+    samples = _samples_per_period(given, result.model.time_scale)
+    record = _wave_record(result, given, samples, rng)
+    wind = _wind(result, given, record, samples, rng)
+    try:
+        solved = solve_periodic(
+            _forces(result, wind),
+            point.system.dofs,
+            point.mean.offset,
+            record,
+            result.response.forces,
+        )
+    except ValueError as error:
+        raise ModelError(f"{case_label(result.case)} cannot be simulated: {error}") from None
+    outputs = join_outputs([point.outputs, point.cyclic])
+    amplitudes = [
+        record.waves.sum(axis=1),
+        wind.effective,
+        _channels(result, outputs, record, solved),
+    ]
+
+    # The histories have all harmonics, even if the time step does not resolve them.
+    substeps = math.ceil(2 * len(record.omega) / samples)
+    index = np.arange(given.count) % samples
+    data = fourier.series(np.column_stack(amplitudes), substeps * samples)[substeps * index]
+    series = dict(zip(("Wave1Elev", "RotorWind", *outputs.names), data.T, strict=True))
+    azimuth = np.interp(index * given.step, wind.time, wind.azimuth)
+    for name in ROOT_CHANNELS if point.cyclic.names else ():
+        series[name] += series.pop(f"{name} cosine") * np.cos(azimuth)
+        series[name] += series.pop(f"{name} sine") * np.sin(azimuth)
+    limits = point.limits(list(series)).T
+    return {name: np.clip(series[name], *limit) for name, limit in zip(series, limits, strict=True)}
+
+
+def _samples_per_period(given: Realisation, time_scale: float) -> int:
+    """Return the length of the period: that of repeating inputs, or more than that of others."""
+    if given.elevation is None and given.field is None and given.rotor_wind is None:
+        return max(given.count, round(SHORTEST_PERIOD * time_scale / given.step))
+    known = [series for series in (given.elevation, given.rotor_wind) if series is not None]
+    candidates = np.arange(round(SHORTEST_PERIOD * time_scale / given.step), given.count + 1)
+    if given.field is not None:
+        same = np.abs(candidates * given.step - given.field.duration) < given.step / 2
+        candidates = candidates[same & given.field.periodic]
+    for series in known:
+        tolerance = 2e-3 * np.std(series)  # OpenFAST packs its output into 16 bits
+        candidates = candidates[candidates < given.count]
+        candidates = candidates[np.abs(series[candidates] - series[0]) <= tolerance]
+        repeats = [np.abs(series[k:] - series[:-k]).max() <= tolerance for k in candidates]
+        candidates = candidates[np.array(repeats, dtype=bool)]
+    if len(candidates):
+        return candidates[0]
+    return given.count + round(_TRANSITION * time_scale / given.step)
+
+
+def _amplitudes(series: np.ndarray, samples: int, count: int) -> np.ndarray:
+    """Return `count` amplitudes of a series (t,) about its mean, in a period of some samples.
+
+    After a shorter series, its mirrored end fades into its mirrored beginning.
+    """
+    series = series[:samples] - series[:samples].mean()
+    more = samples - len(series)
+    after, before = (np.pad(series, side, "reflect") for side in ((0, more), (more, 0)))
+    fade = np.sin(np.pi / 2 * (np.arange(more) + 0.5) / max(more, 1)) ** 2
+    after[len(series) :] += fade * (before[:more] - after[len(series) :])
+    lines = fourier.amplitudes(after)[1 : min(count, samples // 2)]
+    return np.pad(lines, (1, count - 1 - len(lines)))
+
+
+def _wave_record(
+    result: LoadCaseResult, given: Realisation, samples: int, rng: np.random.Generator
+) -> PeriodicRecord:
+    """Return the waves up to the highest frequency of the result and of the wind.
+
+    As in OpenFAST, the amplitudes are those of the spectrum, and each harmonic has one heading.
+    """
+    sea, period = result.response.excitation, samples * given.step
+    highest = min(sea.omega[-1], np.pi / WIND_STEP / result.model.time_scale)
+    if not result.case.wind_speed:  # the waves have no frequency that the series does not resolve
+        highest = min(highest, np.pi / min(given.step, _LONGEST_STEP * result.model.time_scale))
+    omega = np.arange(0.0, highest, 2 * np.pi / period)
+    variance = fourier.spectral_amplitudes(omega, sea.omega, sea.wave_spectrum.T) ** 2
+    elevation = np.sqrt(variance.sum(axis=1)) * fourier.random_phasors(rng, len(omega))
+    if given.elevation is not None:
+        elevation = _amplitudes(given.elevation, samples, len(omega))
+    # Where the sea has no energy, given waves have its mean distribution over the headings.
+    shares = (variance + 1e-9 * variance.mean(axis=0)).cumsum(axis=1)
+    level = (rng.random() + _GOLDEN * np.arange(len(omega))) % 1 * shares[:, -1]
+    chosen = (shares >= level[:, None]).argmax(axis=1)
+    waves = np.eye(len(sea.heading))[chosen] * elevation[:, None]
+    return PeriodicRecord(period, sea.heading, waves, result.model.time_scale)
+
+
+def _wind(
+    result: LoadCaseResult,
+    given: Realisation,
+    record: PeriodicRecord,
+    samples: int,
+    rng: np.random.Generator,
+) -> RecordedWind:
+    """Return the given wind field or a random one, or else the wind inputs of the result."""
+    point, turbine = result.point, result.point.system.linear_turbine
+    azimuth: np.ndarray | float = rng.uniform(0, 2 * np.pi)
+    if given.azimuth is not None:
+        # The last period is taken, because the rotor has left its initial state by then.
+        last = np.arange(max(given.count - samples, 0), given.count)
+        last = last[np.argsort(last % samples)]
+        azimuth = np.interp(
+            record.time(WIND_STEP), last % samples * given.step, np.unwrap(given.azimuth)[last]
+        )
+    if isinstance(turbine, AeroelasticTurbine) and turbine.locked:
+        azimuth = np.full(len(record.time(WIND_STEP)), turbine.kinematics.azimuth[0])
+
+    if isinstance(turbine, AeroelasticTurbine) and turbine.turbulence and given.rotor_wind is None:
+        assert turbine.grid is not None
+        shift = reindex(point.mean.offset, point.system.dofs, turbine.dofs[:3]) - turbine.point[:3]
+        hub = (turbine.state.pose.apex[0] + shift) @ turbine.aerodynamic.air.wind.axes
+        field = given.field or random_field(
+            turbine.turbulence, turbine.grid, hub, record.period, rng
+        )
+        return WindOfField(turbine, record, azimuth, None, field, given.start, shift)
+
+    spectra = result.response.excitation
+    density = spectra.stacked()[len(spectra.heading) :]
+    sizes = fourier.spectral_amplitudes(record.omega, spectra.omega, density.T)
+    inputs = sizes * fourier.random_phasors(rng, sizes.shape)
+    if given.rotor_wind is not None:
+        inputs[:, 0] = _amplitudes(given.rotor_wind, samples, len(record.omega))
+        inputs[0, 0] = 2 * (given.rotor_wind.mean() - point.wind_speed)
+    return WindOfInputs(turbine, record, azimuth, given.within, spectra, inputs)
+
+
+def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
+    """Return the forces of the result, with the nonlinear ones for those that are statistical."""
+    model, point, record = result.model, result.point, wind.record
+    system, turbine = with_rotor(model, point, result.rotor), wind.turbine
+    linear = system_forces(system, point.mean, model.options.drag_model)
+    forces = [force for force in linear if not isinstance(force, _SPECTRAL)]
+    qtfs = [qtf for qtf in (result.drift, model.sum_forces) if qtf is not None]
+    forces += [SecondOrderInRecord(qtfs, record), wind]
+    if point.controlled is not None and system.rotor is not None:
+        rotor, means = point.rotor_in_wind, point.controlled.means
+        forces.append(SimulatedController(rotor, system.rotor, means, wind, system.dofs))
+    if isinstance(turbine, AeroelasticTurbine):
+        angles = reindex(result.response.covariance.diagonal(), system.dofs, turbine.dofs[3:6])
+        small = angles.max() < _LARGE_ROTATION**2
+        forces.append(LargeRotations(turbine, model.platform, record, weak=small))
+    if isinstance(wind, WindOfField) and turbine.stalls:
+        forces.append(StalledBlades(wind))
+    return forces
+
+
+def _channels(
+    result: LoadCaseResult, outputs: LinearOutputs, record: PeriodicRecord, solved: PeriodicResponse
+) -> np.ndarray:
+    """Return the Fourier amplitudes (f, c) of the channels with their means."""
+    grid, response = record.grid, result.response
+    at_rest = np.zeros((len(response.dofs), len(grid.heading), len(grid.omega)), complex)
+    forces = dict(response.forces)
+    if (lines := response.lines) is not None:  # the record has their nonlinear drag itself
+        forces[DynamicMooring.name] = replace(lines, nonlinearity=np.ones_like(lines.nonlinearity))
+    on_grid = replace(response, excitation=grid, motion=at_rest, forces=forces)
+    rows = record.at_harmonics(channel_rows(outputs, on_grid))
+    amplitudes = (rows @ solved.motion[..., None])[..., 0]
+    amplitudes += record.in_waves(
+        channel_transfer(replace(outputs, lag=None), on_grid).transpose(2, 0, 1)
+    )
+    about = about_mean(outputs, response)
+    amplitudes[0] = 2 * about.mean + about.position @ (solved.motion[0] - 2 * response.offset)
+    added = np.transpose(list(solved.channels.values()))
+    return amplitudes + reindex(added, tuple(solved.channels), outputs.names)

@@ -1,0 +1,205 @@
+"""Simulated time series of one load case, with OpenFAST's names and units."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert, concerning, require_plausible
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import assemble_model, named_case
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.simulation import Realisation, simulate_channels
+from fowtio.atomic import inside, safe_name
+from fowtio.errors import ModelError, require_type
+from fowtio.formats.openfast.output import write_outb
+from fowtio.formats.openfast.turbsim import read_turbsim
+from fowtio.formats.series.channels import WAVE, file_channels
+from fowtio.formats.series.read import SeriesSource, read_timeseries
+from fowtio.formats.series.table import write_series_csv
+from fowtio.formats.timeseries import TimeSeries
+from fowtio.formats.units import openfast_unit
+from fowtio.progress import entry_point, log
+from fowtio.report.document import Document, Verbatim
+from fowtio.results.checks import all_alerts
+from model.dynamics.settings import Settings
+from model.environment.wind_field import WindField
+
+DURATION = 3600.0  # s
+_SAMPLES_PER_PEAK = 12  # sampling then reduces the load ranges by (π / 12)² / 6 = 1.1 %
+_FEWEST_SAMPLES = 10
+_SAME_WIND = 0.02  # relative difference between the mean wind speeds of field and load case
+_INPUT_UNITS = {WAVE: "m", "RotorWind": "m/s"}
+
+
+@entry_point
+def simulate(
+    model: Model,
+    case: LoadCase | str | None = None,
+    *,
+    duration: float | None = None,
+    step: float | None = None,
+    seed: int = 1,
+    waves: SeriesSource | None = None,
+    wind: str | Path | None = None,
+) -> TimeSeries:
+    """Return time series of all channels of a load case, with its nonlinear forces.
+
+    These are the drag of hull and lines, the catenaries, the controller, large rotations, and the
+    stall of parked and idling blades. The response is periodic. Unless given waves and wind repeat,
+    its first 200 s are a transient, as they are in OpenFAST.
+
+    Parameters
+    ----------
+    case : LoadCase or str, optional
+        A load case or the name of one of the study's; by default the first.
+    duration, step : float, optional
+        [s]. By default one hour, with a step that resolves the peaks of all channels. Given waves
+        have their own duration and step, and a given wind field has its own duration.
+    seed : int
+        Of the random phases of all that is not given.
+    waves : path, TimeSeries or DataFrame, optional
+        A time series with the channel Wave1Elev. If it has Azimuth, the rotor follows that.
+    wind : path, optional
+        A wind field of TurbSim (.bts) with the mean wind speed of the load case.
+
+    Returns
+    -------
+    TimeSeries
+        Wave1Elev, RotorWind (the rotor-effective wind speed about its mean) and the channels, in
+        OpenFAST's units.
+
+    Raises
+    ------
+    ModelError
+        The inputs do not suit the load case, or the iteration does not converge.
+
+    Examples
+    --------
+    >>> model = fowtio.build("my_study/oc4.fowt")
+    >>> fowtio.simulate(model, "storm", duration=600.0, seed=2).to_pandas()["PtfmPitch"].max()
+    """
+    return simulated_series(_analysed(model, case), duration, step, seed, waves, wind)
+
+
+def _analysed(model: Model, case: LoadCase | str | None) -> LoadCaseResult:
+    require_type("model", model, Model, "the Model that fowtio.build(study) returns")
+    if not isinstance(case, LoadCase):
+        case = named_case(model.cases, model.cases[0].name if case is None else case)
+    settings = model.source.study.settings if model.source else Settings()
+    return solve_cases(assemble_model(model, [case], settings))[0]
+
+
+def simulated_series(
+    result: LoadCaseResult,
+    duration: float | None = None,
+    step: float | None = None,
+    seed: int = 1,
+    waves: SeriesSource | None = None,
+    wind: str | Path | None = None,
+) -> TimeSeries:
+    """Return the time series of a solved load case; see `simulate`."""
+    field = None if wind is None else _checked_field(result, Path(wind))
+    known = {}
+    if waves is None:
+        step = resolving_step(result) if step is None else step
+        if duration is None:
+            duration = DURATION if field is None else field.duration - 2 * field.lead
+        time = step * np.arange(round(duration / step) if 0 < step < duration < np.inf else 0)
+    elif duration or step:
+        raise ModelError("given waves have their own duration and time step; omit these options")
+    else:
+        time, known = _recorded(read_timeseries(waves))
+    if len(time) < _FEWEST_SAMPLES or seed < 0:
+        raise ModelError("expected a duration of ten or more time steps, and a seed of 0 or more")
+    if field is not None and not field.periodic and time[-1] + field.lead > field.duration:
+        raise ModelError(f"{wind}: the field ends before {time[-1]:g} s, and does not repeat")
+    given = Realisation(
+        count=len(time),
+        step=time[1] - time[0],
+        seed=seed,
+        elevation=known.get(WAVE),
+        azimuth=known.get("Azimuth"),
+        field=field,
+        start=time[0] + (field.lead if field else 0.0),
+    )
+    log.info(f"simulating {time[-1] - time[0]:.0f} s of {result.case.name}")
+    series, outputs = simulate_channels(result, given), result.point.outputs
+    si_units = (*_INPUT_UNITS.values(), *outputs.units)
+    units, factors = zip(*map(openfast_unit, series, si_units), strict=True)
+    return TimeSeries(
+        time=time,
+        data=np.transpose(list(series.values())) * factors,
+        names=tuple(series),
+        units=units,
+        description=f"simulated response to load case {result.case.name}, seed {seed}",
+    )
+
+
+def _recorded(record: TimeSeries) -> tuple[np.ndarray, dict[str, np.ndarray]]:
+    """Return even instants, and the wave elevation and any azimuth at these, in SI units."""
+    columns, _ = file_channels(record, {WAVE: "m", "Azimuth": "rad"})
+    steps = np.diff(record.time)
+    if WAVE not in columns or record.gaps or not np.allclose(steps, steps[:1], rtol=0.01):
+        raise ModelError(f"{record.source}: expected the channel {WAVE} at even steps without gaps")
+    known = {name: c.factor * record.channel(c.name).astype(float) for name, c in columns.items()}
+    return np.linspace(record.time[0], record.time[-1], len(record.time)), known
+
+
+def _checked_field(result: LoadCaseResult, path: Path) -> WindField:
+    """Return a wind field that the turbine of a load case can sample."""
+    field, speed = read_turbsim(path), result.case.wind_speed
+    if result.point.system.linear_turbine.turbulence is None:
+        raise ModelError(
+            f"{path}: a wind field needs a load case with turbulence, and AeroDyn's blade data"
+        )
+    if abs(field.mean_speed - speed) > _SAME_WIND * speed:
+        raise ModelError(
+            f"{path}: the mean wind speed is {field.mean_speed:.3g} m/s, but that of load case"
+            f" {result.case.name!r} is {speed:.3g} m/s"
+        )
+    return field
+
+
+def resolving_step(item: LoadCaseResult) -> float:
+    """Return a round time step [s], at most 0.5 s, that resolves the peaks of all channels."""
+    found = item.statistics
+    m0, _, _, m4 = found.moments[found.std > 1e-6].T  # in SI units, the rest is rounding noise
+    # A sine with the same ratio of curvature to amplitude has the frequency (m4 / m0)^¼.
+    longest = 1 / (_SAMPLES_PER_PEAK * np.max((m4 / m0) ** 0.25, initial=1 / 6))
+    steps = np.array([1, 2, 2.5, 5]) / 10 ** -np.floor(np.log10(longest))
+    return float(steps[steps <= longest * (1 + 1e-9)][-1])
+
+
+def write_simulation_of(
+    model: Model, folder: Path, case: str | None, step: float | None, seed: int, **given: Any
+) -> Document:
+    """Write the time series of `simulate` as OpenFAST's binary output and as CSV."""
+    result = _analysed(model, case)
+    name = result.case.name
+    alerts = concerning(all_alerts(model, [result]), [name])
+    require_plausible(alerts)
+    series = simulated_series(result, step=step, seed=seed, **given)
+    if step is not None and step > 2 * (needed := resolving_step(result)):
+        text = (
+            f"The time step of {step:g} s misses peaks of the fastest channels: their DELs are low."
+        )
+        remedy = f"Use a time step of {needed:g} s, the default."
+        alerts += (Alert(severity=WARNING, code="history_step", message=text, remedy=remedy),)
+    stem = f"history_{safe_name(name)}_seed{seed}"
+    files = [
+        write_series_csv(series, inside(folder, f"{stem}.csv")),
+        write_outb(series, inside(folder, f"{stem}.outb")),
+    ]
+    units = dict(zip(result.point.outputs.names, result.point.outputs.units, strict=True))
+    std = {n: np.std(series.channel(n)) / openfast_unit(n, unit)[1] for n, unit in units.items()}
+    samples = f"{len(series.time)} samples of {series.time[1] - series.time[0]:g} s"
+    return Document(
+        alerts=alerts,
+        summary=[Verbatim(f"{files[0]} and .outb: {len(series.names)} channels, {samples}")],
+        data={"file": files[0], "state": name, "units": {"std": units}, "std": std},
+    )

@@ -1,0 +1,166 @@
+"""Periodic response of any set of forces to a record, with their nonlinear residuals.
+
+The linear terms are solved at the harmonics of the record. What they lack of each force is
+evaluated in the time domain and transformed back, until motion and forces agree.
+
+References
+----------
+T. M. Cameron and J. H. Griffin, An alternating frequency/time domain method for calculating the
+steady-state response of nonlinear dynamic systems, J. Appl. Mech. 56 (1989) 149-154.
+H. F. Walker and P. Ni, Anderson acceleration for fixed-point iterations, SIAM J. Numer. Anal. 49
+(2011) 1715-1735.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.conventions import dof_unit
+from model.dynamics import batch
+from model.dynamics.dofs import Dofs, reindex
+from model.dynamics.force import Force, LinearTerms, NonlinearForce, with_static_stiffness
+from model.dynamics.motion import as_real
+from model.dynamics.periodic_record import PeriodicRecord
+
+TOLERANCES = (3e-2, 3e-3)  # of the two passes: last correction of each motion over its size
+MAX_ITERATIONS = 80  # in each pass
+_NEGLIGIBLE = 1e-2  # of the largest motion of the same unit; in head waves, sway is rounding noise
+_DEPTH = 12  # earlier iterations that Anderson's method combines
+_MIXING = 0.5  # share of the remaining correction that is applied
+
+
+@dataclass(frozen=True, eq=False)
+class PeriodicResponse:
+    """Fourier amplitudes of the motion, and of what the residuals add to channels.
+
+    Attributes
+    ----------
+    motion : (f, q) complex array
+        About the static equilibrium.
+    channels : dict of str to (f,) complex array
+    """
+
+    motion: NDArray
+    channels: dict[str, NDArray]
+
+
+def solve_periodic(
+    forces: Sequence[Force],
+    dofs: Dofs,
+    position: NDArray,
+    record: PeriodicRecord,
+    results: Mapping[str, Any],
+) -> PeriodicResponse:
+    """Return the periodic response of forces to a record.
+
+    Parameters
+    ----------
+    position : (q,) array
+        The static equilibrium of the forces.
+    results : mapping
+        The `Solution.forces` in the sea state of the record; see `Force.in_time`.
+
+    Raises
+    ------
+    ValueError
+        The iteration does not converge, or a force has no value at the motion.
+    """
+    terms = LinearTerms()
+    nonlinear: dict[NonlinearForce, Dofs] = {}
+    sizes = record.grid.batched().sizes
+    for force in forces:
+        local = reindex(position[None], dofs, force.dofs)
+        linear = force.in_time(record, local, results.get(force.name))
+        if isinstance(linear, NonlinearForce):
+            nonlinear[linear] = force.dofs
+            linear = linear.linear_part
+        linear = with_static_stiffness(linear, force, local)
+        terms += linear.checked(force.name, d=len(force.dofs), **sizes).reindexed(force.dofs, dofs)
+    receptance, excitation = _linear_system(batch.take(terms, 0), record)
+    residuals: dict[NonlinearForce, NDArray] = {}
+
+    def loads(motion: NDArray, *, weak: bool) -> NDArray:
+        total = np.zeros_like(motion)
+        for part, own in nonlinear.items():
+            if part.weak == weak:
+                residuals[part] = part.residual(reindex(motion, dofs, own))
+                total += reindex(residuals[part][:, : len(own)], own, dofs)
+        return total
+
+    def response(force: NDArray) -> NDArray:
+        return (receptance @ force[..., None])[..., 0]
+
+    motion = response(excitation)
+    linear = motion
+    for tolerance in TOLERANCES:
+        before, linear = linear, response(excitation + loads(motion, weak=True))
+        motion = _fixed_point(
+            lambda x, linear=linear: linear + response(loads(x, weak=False)),
+            motion + linear - before,
+            dofs,
+            tolerance,
+        )
+    channels: dict[str, Any] = {}
+    for part, residual in residuals.items():
+        for name, added in zip(part.names, residual.T[len(nonlinear[part]) :], strict=True):
+            channels[name] = channels.get(name, 0.0) + added
+    return PeriodicResponse(motion, channels)
+
+
+def _linear_system(terms: LinearTerms, record: PeriodicRecord) -> tuple[NDArray, NDArray]:
+    """Return the receptance (f, q, q) and the loads (f, q) of the linear terms."""
+    assert terms.dynamic_stiffness is not None  # every floater radiates waves
+    assert terms.excitation is not None
+    assert terms.stiffness is not None
+    at_harmonics = replace(terms, dynamic_stiffness=record.at_harmonics(terms.dynamic_stiffness))
+    receptance = np.linalg.inv(at_harmonics.impedance(record.omega, np.s_[1:]))
+    # The pseudo-inverse leaves the mean position of an unmoored floater where it is.
+    scale = np.maximum(np.abs(np.diag(terms.stiffness)), 1.0) ** -0.5
+    scale = np.outer(scale, scale)
+    static = scale * np.linalg.pinv(scale * terms.stiffness)
+    loads = record.in_waves(terms.excitation[..., : len(record.heading)])
+    if terms.mean_force is not None:
+        loads[0] = 2 * terms.mean_force
+    return np.concatenate([static[None], receptance]), loads
+
+
+def _fixed_point(
+    update: Callable[[NDArray], NDArray], motion: NDArray, dofs: Dofs, tolerance: float
+) -> NDArray:
+    """Return the amplitudes (f, q) that an update reproduces, by Anderson's method."""
+    same_unit = np.equal.outer(*[[dof_unit(dof) for dof in dofs]] * 2)
+    steps: deque[tuple[NDArray, NDArray]] = deque(maxlen=_DEPTH)
+    weights = before = None
+    for _ in range(MAX_ITERATIONS):
+        proposed = update(motion)
+        size = np.linalg.norm(proposed, axis=0)
+        size = np.maximum(size, _NEGLIGIBLE * (same_unit * size).max(axis=1) + 1e-12)
+        errors = np.linalg.norm(proposed - motion, axis=0) / size
+        if not errors.max() > tolerance:
+            break
+        weights = 1 / size if weights is None else weights
+        correction = as_real(((proposed - motion) * weights).ravel())
+        motion = motion + _MIXING * (proposed - motion)
+        if before is not None:
+            steps.append((correction - before[0], motion - before[1]))
+        before = correction, motion
+        if steps:
+            changes, moves = map(np.array, zip(*steps, strict=True))
+            products = changes @ changes.T
+            # Tikhonov regularisation, because successive differences become parallel.
+            products += 1e-8 * np.diag(np.diag(products))
+            motion = motion - np.tensordot(
+                np.linalg.solve(products, changes @ correction), moves, 1
+            )
+    if not errors.max() <= tolerance:
+        raise ValueError(
+            f"the iteration does not converge: {dofs[errors.argmax()]} still changes by "
+            f"{100 * errors.max():.2g} %"
+        )
+    return proposed

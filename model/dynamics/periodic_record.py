@@ -1,0 +1,87 @@
+"""A periodic record of waves, on whose harmonics the nonlinear equations of motion are solved."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+import numpy as np
+import scipy.fft
+from numpy.typing import NDArray
+
+from model import fourier
+from model.dynamics.excitation import Excitation, calm
+from model.interpolation import interpolate
+
+FORCE_STEP = 0.25  # s at full scale, for nonlinear forces; it resolves the first tower modes
+_GRID_RATIO = 1.005  # of neighbouring frequencies, between which linear terms are interpolated
+
+
+@dataclass(frozen=True, eq=False)
+class PeriodicRecord:
+    """One period of the waves. Signals are given by f Fourier amplitudes, as in `model.fourier`.
+
+    Attributes
+    ----------
+    period : float
+        [s]
+    heading : (m,) array
+        Directions of wave propagation [rad].
+    waves : (f, m) complex array
+        Amplitudes of the elevation at the origin [m].
+    time_scale : float
+        Froude factor on all time steps; 1 at full scale.
+    """
+
+    period: float
+    heading: NDArray
+    waves: NDArray
+    time_scale: float = 1.0
+
+    @cached_property
+    def omega(self) -> NDArray:
+        """The harmonics (f,), beginning with zero [rad/s]."""
+        return 2 * np.pi / self.period * np.arange(len(self.waves))
+
+    @cached_property
+    def grid(self) -> Excitation:
+        """The n frequencies and m headings at which forces give their linear terms."""
+        highest = len(self.waves) - 1
+        count = int(np.log(highest) / np.log(_GRID_RATIO)) + 2
+        orders = np.unique(np.geomspace(1, highest, count).round())
+        return calm(self.omega[1] * orders, list(self.heading))
+
+    def time(self, step: float = FORCE_STEP) -> NDArray:
+        """Return the instants (t,) of one period at a full-scale step [s], or the fewest needed."""
+        half = min(round(self.period / self.time_scale / step / 2), len(self.waves))
+        count = 2 * scipy.fft.next_fast_len(half, real=True)
+        return np.linspace(0.0, self.period, count, endpoint=False)
+
+    def series(self, amplitudes: NDArray, step: float = FORCE_STEP) -> NDArray:
+        """Return signals (t, ...) at the instants of `time`, without the unresolved harmonics."""
+        count = len(self.time(step))
+        return fourier.series(amplitudes[: count // 2], count)
+
+    def amplitudes(self, series: NDArray) -> NDArray:
+        """Return the amplitudes (f, ...) of signals (t, ...) over one period."""
+        resolved = fourier.amplitudes(series)[: min(len(self.waves), len(series) // 2)]
+        out = np.zeros((len(self.waves), *series.shape[1:]), dtype=complex)
+        out[: len(resolved)] = resolved
+        return out
+
+    def rate(self, amplitudes: NDArray) -> NDArray:
+        """Return the amplitudes (f, ...) of the time derivative."""
+        return (1j * self.omega * amplitudes.T).T
+
+    def at_harmonics(self, values: NDArray) -> NDArray:
+        """Interpolate values (n, ...) from the `grid` to the harmonics (f, ...)."""
+        return interpolate(self.omega, self.grid.omega, values)
+
+    def in_waves(self, transfer: NDArray) -> NDArray:
+        """Return the amplitudes (f, k) of transfer functions (n, k, m) per metre of the waves."""
+        out = np.zeros((len(self.waves), transfer.shape[1]), dtype=complex)
+        for waves, of_heading in zip(self.waves.T, np.moveaxis(transfer, -1, 0), strict=True):
+            lines = np.flatnonzero(waves)
+            values = interpolate(self.omega[lines], self.grid.omega, of_heading)
+            out[lines] += values * waves[lines, None]
+        return out

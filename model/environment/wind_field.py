@@ -1,0 +1,124 @@
+"""Turbulent wind on a grid, which the mean wind carries past the turbine (Taylor's hypothesis).
+
+References
+----------
+P. S. Veers, Three-dimensional wind simulation, SAND88-0152, 1988.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property, partial
+
+import numpy as np
+import scipy
+from numpy.typing import NDArray
+
+from model import fourier
+from model.conventions import freeze
+from model.describe import brief_repr
+from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
+from model.environment.wind_grid import WindGrid
+
+_RATES_PER_OCTAVE = 5  # at which the coherence is factorised; the nearest errs by at most 7 %
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class WindField:
+    """A wind field on a grid normal to the mean wind.
+
+    Attributes
+    ----------
+    time : (t,) array
+        [s]
+    y, z : (a,), (b,) array
+        [m], y to the left looking downwind, z from the ground.
+    velocity : (t, b, a, 3) array
+        Along x, y, z [m/s].
+    mean_speed : float
+        At hub height, as the header says [m/s].
+    hub_height : float
+        [m]
+    """
+
+    time: np.ndarray
+    y: np.ndarray
+    z: np.ndarray
+    velocity: np.ndarray
+    mean_speed: float
+    hub_height: float
+    periodic: bool = False
+    description: str = ""
+    source: str = ""
+
+    __repr__ = brief_repr
+
+    def __post_init__(self):
+        freeze(self, time=("t",), y=("a",), z=("b",))
+        if self.velocity.shape != (len(self.time), len(self.z), len(self.y), 3):
+            raise ValueError(
+                f"velocity has shape {self.velocity.shape}, needs (times, heights, sides, 3)"
+            )
+        self.velocity.setflags(write=False)
+
+    @property
+    def duration(self) -> float:
+        """The time after which the field repeats or ends [s]."""
+        return len(self.time) * self.time[1]
+
+    @property
+    def lead(self) -> float:
+        """The time of the field that is at the origin at time zero [s], as in InflowWind."""
+        return 0.0 if self.periodic else self.y[-1] / self.mean_speed
+
+    @cached_property
+    def _components(self) -> NDArray:
+        """The velocity (3, t + 1, b, a) about its mean at each node, with the first step again."""
+        varying = self.velocity - self.velocity.mean(axis=0, dtype=float).astype(np.float32)
+        return np.moveaxis(np.concatenate([varying, varying[:1]]), -1, 0).copy()
+
+    def turbulence(self, time: NDArray, position: NDArray) -> NDArray:
+        """Return the wind about its mean (t, ..., 3) at points (t, ..., 3), both in wind axes.
+
+        The interpolation is linear, and the field continues with the values at its sides.
+        """
+        x, y, z = np.moveaxis(position, -1, 0)
+        moment = (time - x.T / self.mean_speed).T % self.duration
+        axes = (moment, self.time), (z, self.z), (y, self.y)
+        index = np.array([(value - axis[0]) / (axis[1] - axis[0]) for value, axis in axes])
+        interpolated = partial(scipy.ndimage.map_coordinates, order=1, mode="nearest")
+        return np.stack([interpolated(values, index) for values in self._components], axis=-1)
+
+
+def random_field(
+    wind: WindState, grid: WindGrid, hub: NDArray, period: float, rng: np.random.Generator
+) -> WindField:
+    """Return a periodic field about a hub (3,) in wind axes [m], by Veers's method as in TurbSim.
+
+    All three components have the coherence of the longitudinal one, as in `TurbulentLoads`.
+    """
+    count = 2 * scipy.fft.next_fast_len(round(period / grid.step / 2), True)
+    omega = fourier.harmonics(count, period / count)[1:]
+    spectra = np.vstack([wind_spectrum(wind, omega), side_spectra(wind, omega)])
+    sizes = np.sqrt(2 * omega[0] * spectra.T, dtype=np.float32)[..., None]
+    lines = np.zeros((len(omega) + 1, 3, grid.size), dtype=np.complex64)
+    distance = scipy.spatial.distance.cdist(grid.nodes, grid.nodes) * (wind.averaging == "rotor")
+    levels = np.round(_RATES_PER_OCTAVE * np.log2(coherence_rate(wind, omega)))
+    for level in np.unique(levels):
+        coherence = np.exp(-(2 ** (level / _RATES_PER_OCTAVE)) * distance)
+        factor = np.linalg.cholesky(coherence + 1e-9 * np.eye(grid.size))
+        factor[np.abs(factor) < 1e-6] = 0.0  # products of tiny numbers are slow
+        band = np.flatnonzero(levels == level)
+        phase = 2 * np.pi * rng.random((len(band), *lines.shape[1:]), dtype=np.float32)
+        for part, wave in ((lines.real, np.cos), (lines.imag, np.sin)):
+            part[1 + band] = sizes[band] * np.tensordot(wave(phase), np.float32(factor), (2, 1))
+    y, z = (np.unique(axis) for axis in (grid.nodes + hub[1:]).T)
+    return WindField(
+        time=np.linspace(0.0, period, count, endpoint=False),
+        y=y,
+        z=z,
+        velocity=fourier.series(lines, count).reshape(count, 3, len(y), -1).swapaxes(1, 3),
+        mean_speed=wind.mean_speed,
+        hub_height=hub[2],
+        periodic=True,
+    )

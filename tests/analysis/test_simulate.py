@@ -1,0 +1,83 @@
+"""`simulate` against OpenFAST in the same waves and wind, and its inputs."""
+
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.formats.series.read import read_timeseries
+from fowtio.openfast.runs import find_program
+from model.environment.wind import WindState, coherence_rate, wind_spectrum
+from model.environment.wind_field import random_field
+from model.environment.wind_grid import WindGrid
+from validation.tools.scorecard.paired import paired_cases, score_record
+
+
+@pytest.fixture(scope="module")
+def parked(oc4_folder):
+    return fowtio.build(oc4_folder / "oc4_parked.fowt")
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(
+    ("name", "std", "equivalent"), [("semi_15mw_high", 3.0, 3.0), ("barge_5mw_storm", 5.0, 3.0)]
+)
+def test_median_errors_against_openfast(tmp_path, monkeypatch, name, std, equivalent):
+    """The limits [%] are those of the paired scorecard; without the residuals the barge has 8 %."""
+    monkeypatch.chdir(Path(__file__).parents[2])
+    (paired,) = paired_cases(tmp_path, name)
+    errors = score_record(*paired, tmp_path, find_program(None)).filter(like="_error").abs()
+    assert errors["std_error"].median() < std
+    assert errors["del_error"].median() < equivalent
+    if name.startswith("semi"):  # with linear drag of the lines, the DEL of T[1] is 34 % low
+        assert errors["del_error"].filter(like="T[").max() < 5.0
+
+
+def test_given_waves_reproduce_their_response(parked):
+    """A part of a record does not repeat, so its response differs during the transient."""
+    whole = fowtio.simulate(parked, duration=900.0, step=0.25)
+    part = replace(whole, time=whole.time[:2800], data=whole.data[:2800])
+    again = fowtio.simulate(parked, waves=part, seed=2)
+    for name in ("PtfmHeave", "TwrBsMyt"):
+        difference = (again.channel(name) - part.channel(name))[1600:]
+        assert difference.std() < 0.05 * part.channel(name).std(), name
+
+
+def test_the_command_writes_outb_and_csv(cli, oc4_folder, tmp_path):
+    study = oc4_folder / "oc4_parked.fowt"
+    assert cli("simulate", study, "--duration", 200, "-o", tmp_path).code == 0
+    text, packed = (read_timeseries(path) for path in sorted(tmp_path.iterdir()))
+    assert (text.names, text.units) == (packed.names, packed.units)
+    pitch = text.channel("PtfmPitch")
+    assert packed.channel("PtfmPitch") == pytest.approx(pitch, abs=1e-4 * np.ptp(pitch))  # 16 bits
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ({"duration": 1.0, "step": 0.5}, "ten or more time steps"),
+        ({"duration": np.nan}, "ten or more time steps"),
+        ({"duration": 100.0, "waves": "unread.outb"}, "own duration"),
+    ],
+)
+def test_wrong_options_are_refused(parked, options, message):
+    with pytest.raises(fowtio.ModelError, match=message):
+        fowtio.simulate(parked, **options)
+
+
+def test_a_random_field_has_the_spectrum_and_the_coherence_of_the_standard():
+    """25 nodes and 2400 harmonics; the tabulated rates change the coherence by up to 0.03."""
+    wind = WindState(mean_speed=12.0, hub_height=90.0, turbulence_intensity=0.15)
+    field = random_field(
+        wind, WindGrid(5, 80.0, 80.0), np.array([0, 0, 90.0]), 6000.0, np.random.default_rng(0)
+    )
+    omega = 2 * np.pi / 6000 * np.arange(len(field.time) // 2 + 1)
+    band = (omega > 0.03) & (omega < 0.3)
+    lines = np.fft.rfft(field.velocity[..., 0], axis=0, norm="forward")[band]
+    lines *= np.sqrt(2 / omega[1] / wind_spectrum(wind, omega[band]))[:, None, None]
+    assert np.mean(np.abs(lines) ** 2) == pytest.approx(1.0, rel=0.06)
+    coherence = np.mean(lines[:, 1:] * lines[:, :-1].conj()).real
+    expected = np.exp(-20.0 * coherence_rate(wind, omega[band])).mean()
+    assert coherence == pytest.approx(expected, abs=0.06)

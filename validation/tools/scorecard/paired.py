@@ -1,0 +1,107 @@
+"""The physics of the model: `simulate` against OpenFAST in the same waves and wind.
+
+Each load case of the scorecard has one periodic record. Its wind field is remade from the stored
+input of TurbSim, and the model follows the azimuth of its rotor.
+"""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+import xarray as xr
+
+import fowtio
+from fowtio.analysis.load_case import LoadCase
+from fowtio.atomic import work_folder, write_file
+from fowtio.errors import ModelError
+from fowtio.formats.netcdf import write_dataset
+from fowtio.formats.openfast.edit import set_matrix, set_values
+from fowtio.formats.openfast.output import write_outb
+from fowtio.formats.series.read import read_timeseries
+from fowtio.formats.timeseries import TimeSeries
+from fowtio.openfast.input_files import WIND, WIND_FIELD
+from fowtio.openfast.runs import record, run_all, run_program, write_runs
+from fowtio.study.study_file import Study
+from validation.tools.scorecard.references import pooled_statistics, reduce_record
+from validation.tools.scorecard.report import FOLDER
+from validation.tools.scorecard.score import STUDY, score_channels
+from validation.tools.scorecard.simulate import TRANSIENT, reference_plan
+
+RECORDS = FOLDER / "paired"
+PERIOD = 600.0  # s
+_SEED = 50  # after those of the statistical references
+# tau1_const [s]: 45 s for the 22 MW rotor, and otherwise in proportion to the radius
+_INFLOW_TIMES = {"nrel5mw": 20, "dtu10mw": 28, "iea15mw": 38, "iea22mw": 45}
+_TLP_HEAVE_DAMPING = 6e5  # N s/m, about 1 % of critical; without it the heave never settles
+_INPUTS = ("Wave1Elev", "Azimuth")
+
+
+def paired_cases(folder: Path, only: str = "") -> Iterator[tuple[str, Study, LoadCase]]:
+    """Copy the decks into a folder, adapt them, and yield name, study and load case of each record.
+
+    The decks get `DBEMT_Mod` 3, whose mean loads do not depend on OpenFAST's time step.
+    """
+    copy = work_folder(folder, "decks")
+    results = shutil.ignore_patterns("*.nc", "*.outb", "*.lin", "paired")
+    shutil.copytree(FOLDER.parent, copy, ignore=results, dirs_exist_ok=True)
+    copy /= FOLDER.name
+    for turbine, seconds in _INFLOW_TIMES.items():
+        path = copy / "turbines" / f"{turbine}_AeroDyn.dat"
+        write_file(
+            path, set_values(path.read_text(), {"DBEMT_Mod": "3", "tau1_const": f"{seconds}"})
+        )
+    path, damping = copy / "tlp_5mw" / "HydroDyn.dat", np.diag([0, 0, _TLP_HEAVE_DAMPING, 0, 0, 0])
+    write_file(path, set_matrix(path.read_text(), "AddBLin", damping))
+    for path in sorted(copy.glob(f"*/{STUDY}")):
+        for case in (study := fowtio.load(path)).cases:
+            if only in (name := f"{path.parent.name}_{case.name}"):
+                yield name, study, case
+
+
+def make_record(name: str, study: Study, case: LoadCase, folder: Path, program: Path) -> None:
+    """Run OpenFAST, and store what is needed to repeat the comparison with its record."""
+    floater = study.path.parent.name
+    plan = replace(reference_plan(floater, case, _SEED, _SEED + 1), duration=PERIOD)
+    folder = work_folder(folder, floater)
+    _, (run,) = write_runs(replace(study, cases=(case,)), folder, plan)
+    run_all([run], folder, program, jobs=1)
+    store(name, case, read_timeseries(record(folder, run)), folder / run.name / WIND)
+
+
+def store(name: str, case: LoadCase, series: TimeSeries, wind_input: Path) -> None:
+    """Write the statistics of a record, its waves and azimuth, and the input of its wind field."""
+    write_dataset(RECORDS / f"{name}.nc", reduce_record(series, case, TRANSIENT))
+    rows = series.time > TRANSIENT - 1e-3
+    columns = [series.names.index(channel) for channel in _INPUTS]
+    inputs = replace(
+        series,
+        time=series.time[rows],
+        data=series.data[rows][:, columns],
+        names=_INPUTS,
+        units=tuple(series.units[k] for k in columns),
+    )
+    write_outb(inputs, RECORDS / f"{name}.outb")
+    write_file(RECORDS / f"{name}.inp", wind_input.read_text())
+
+
+def score_record(
+    name: str, study: Study, case: LoadCase, folder: Path, program: Path
+) -> pd.DataFrame:
+    """Return the `score_channels` of a stored record, without sampling intervals."""
+    folder = work_folder(folder, name)
+    if not (folder / WIND_FIELD).exists():
+        write_file(folder / WIND, (RECORDS / f"{name}.inp").read_text())
+        if error := run_program(program.with_name("turbsim"), WIND, folder):
+            raise ModelError(error)
+    waves, wind = RECORDS / f"{name}.outb", folder / WIND_FIELD
+    simulated = fowtio.simulate(fowtio.build(study), case, waves=waves, wind=wind)
+    model = pooled_statistics(reduce_record(simulated, case, TRANSIENT), PERIOD)
+    recorded = xr.load_dataset(RECORDS / f"{name}.nc", engine="h5netcdf")
+    reference = pooled_statistics(recorded, PERIOD)
+    reference[reference.filter(like="_interval").columns] = 0.0
+    return score_channels(model, reference)
