@@ -131,6 +131,18 @@ class BladeElementRotor:
         """Radius of the disk [m]."""
         return float(self.blade.radius[-1] * np.cos(self.cone))
 
+    @property
+    def gaps(self) -> NDArray:
+        """The distances (k, n) from tip and hub in Prandtl's losses, if these apply [-]."""
+        radius, hub = self.blade.radius, self.hub_radius
+        gaps = np.array([radius[-1] / radius - 1, (radius - hub) / (hub or 1.0)])
+        return self.blades / 2 * gaps[[self.wake.tip_loss, self.wake.hub_loss and hub > 0]]
+
+    @property
+    def ends(self) -> NDArray:
+        """Whether the loss of a section (n,) is complete. As in AeroDyn, no wind passes there."""
+        return (self.gaps <= 1e-9).any(axis=0)
+
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class RotorLoads:
@@ -299,11 +311,7 @@ class _Wake:
         blade, self.model = rotor.blade, rotor.wake
         self.blade, self.attitude, self.ratio = blade, attitude, ratio
         self.solidity = rotor.blades * blade.chord / (2 * np.pi * away)
-        tip, hub, half = blade.radius[-1], rotor.hub_radius, rotor.blades / 2
-        at_tip = half * (tip - blade.radius) / blade.radius if self.model.tip_loss else None
-        at_hub = half * (blade.radius - hub) / hub if self.model.hub_loss and hub else None
-        self.gaps = [gap for gap in (at_tip, at_hub) if gap is not None]
-        self.ends = np.any([gap <= 1e-9 for gap in self.gaps], axis=0) if self.gaps else False
+        self.gaps, self.ends = rotor.gaps, rotor.ends
 
     def induction(self) -> tuple[NDArray, NDArray]:
         """Return the axial and the tangential induction."""

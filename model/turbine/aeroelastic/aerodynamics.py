@@ -26,7 +26,7 @@ from numpy.typing import NDArray
 from model.environment.wind import COMPONENT_RATIOS, MeanWind
 from model.interpolation import interpolate
 from model.turbine.aero.aerodynamics import Aerodynamics
-from model.turbine.aero.blade_element import induced_velocity, section_forces
+from model.turbine.aero.blade_element import BladeElementRotor, induced_velocity, section_forces
 from model.turbine.aero.dynamic_inflow import DynamicInflow
 from model.turbine.aero.tower import cross_flow_drag
 from model.turbine.aero.unsteady import unsteady_slopes
@@ -141,6 +141,15 @@ class AerodynamicLoads:
         return BladeElementsInPose(self.state, self.air, self.state.pose)
 
     @cached_property
+    def _rotor(self) -> BladeElementRotor:
+        return self.air.aerodynamics.blade_elements(self.state.kinematics.structure.rotor)
+
+    @cached_property
+    def _delayed(self) -> NDArray:
+        """Whether the wake of an element (e, 1) is delayed. That of the `ends` never is."""
+        return ~self._rotor.ends[:, None] & (self.air.inflow is not None)
+
+    @cached_property
     def _variation(self) -> NDArray:
         """Cholesky factors (a, e, 2, 2) of the covariance of the flow in turbulence [m/s]."""
         elements = self.elements
@@ -160,9 +169,8 @@ class AerodynamicLoads:
         axial = np.minimum(np.sqrt(3) * self._variation[..., 0, 0], 0.5 * np.abs(flow[..., 0]))
         steps = np.stack([axial, 0.02 * np.abs(flow[..., 1]), 0.01 + 0 * axial], axis=-1) + 1e-9
         moves = np.vstack([np.zeros(3), np.eye(3), -np.eye(3)])[:, None, None] * steps
-        rotor = self.air.aerodynamics.blade_elements(self.state.kinematics.structure.rotor)
         away = np.linalg.norm(self.elements.radial[0], axis=-1)
-        induced = induced_velocity(rotor, flow + moves, np.maximum(away, 1e-6))
+        induced = induced_velocity(self._rotor, flow + moves, np.maximum(away, 1e-6))
         slopes = np.moveaxis(induced[1:4] - induced[4:], 0, -1) / (2 * steps[..., None, :])
         mean = (4 * induced[0] + induced[1] + induced[4]) / 6  # Gauss-Hermite rule of three points
         return mean, np.pad(slopes, [(0, 0)] * 3 + [(0, 1)])
@@ -179,19 +187,16 @@ class AerodynamicLoads:
         flow = self.flow[..., :3].mean(axis=0)
         away = np.linalg.norm(self.elements.radial[0], axis=-1)
         flow[:, 0] = np.maximum(flow[:, 0] - 2 * self.air.within, 0.1 * flow[:, 0])
-        aerodynamics = self.air.aerodynamics
         radius = np.maximum(away.mean(axis=0), 1e-6)
-        rotor = aerodynamics.blade_elements(self.state.kinematics.structure.rotor)
-        induction = -induced_velocity(rotor, flow, radius)[:, 0] / flow[:, 0]
-        return float(
-            np.average(induction[1:-1], weights=(radius * aerodynamics.blade.length)[1:-1])
-        )
+        induction = -induced_velocity(self._rotor, flow, radius)[:, 0] / flow[:, 0]
+        area = radius * self._rotor.blade.length
+        return float(np.average(induction[1:-1], weights=area[1:-1]))
 
     @cached_property
     def _skew(self) -> NDArray:
         tip = np.linalg.norm(self.elements.radial[0, :, -1], axis=-1).mean()
-        factor = self.air.operating * self.air.aerodynamics.wake.skew_factor / tip
-        return np.stack(np.broadcast_arrays(1 + 0.6 * self._induction, factor))
+        factor = self.air.operating * self._rotor.wake.skew_factor / tip
+        return np.stack([1 + 0.6 * self._induction, factor * ~self._rotor.ends])
 
     @cached_property
     def flow(self) -> NDArray:
@@ -209,8 +214,7 @@ class AerodynamicLoads:
         air = self.air
         flow = self.flow
         induced = self._wake[0]
-        if air.inflow is not None:
-            induced = np.broadcast_to(induced.mean(axis=0), induced.shape)
+        induced = np.where(self._delayed, induced.mean(axis=0), induced)
         inflow = flow[..., :2] + induced * (1 + flow[..., 3:] * [1.0, 0.0])
         samples = np.moveaxis(inflow[..., None] + self._variation @ _SAMPLES.T, (2, 3), (0, 1))
         blade = air.aerodynamics.blade
@@ -228,7 +232,7 @@ class AerodynamicLoads:
     def slopes(self) -> NDArray:
         """Forces per unit of the flow (a, e, 2, 4) in the constant matrices."""
         frozen = self._forces[1]
-        return frozen if self.air.inflow else frozen + frozen[..., :2] @ self._wake[1]
+        return frozen + (frozen[..., :2] * ~self._delayed[..., None]) @ self._wake[1]
 
     @property
     def has_lag(self) -> bool:
@@ -246,10 +250,9 @@ class AerodynamicLoads:
         if air.inflow is not None:
             axial = self.flow[..., 0].mean()
             induction = self._induction.mean()
-            wake = (
-                air.inflow.response(omega, blade.radius, induction, axial)[..., None, None] * wake
-            )
-            out = frozen @ wake
+            response = air.inflow.response(omega, blade.radius, induction, axial)[..., None]
+            wake = np.where(self._delayed, response, 1.0)[..., None] * wake
+            out = (frozen * self._delayed[..., None]) @ wake
         if air.aerodynamics.unsteady is None:
             return out
         speed = np.linalg.norm(inflow, axis=-1, keepdims=True)
