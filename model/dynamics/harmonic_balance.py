@@ -13,7 +13,6 @@ H. F. Walker and P. Ni, Anderson acceleration for fixed-point iterations, SIAM J
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
@@ -29,9 +28,9 @@ from model.dynamics.motion import as_real
 from model.dynamics.periodic_record import PeriodicRecord
 
 TOLERANCES = (3e-2, 3e-3)  # of the two passes: last correction of each motion over its size
-MAX_ITERATIONS = 80  # in each pass
+MAX_ITERATIONS = 250  # in each pass; ten suffice, unless a motion is both large and lightly damped
 _NEGLIGIBLE = 1e-2  # of the largest motion of the same unit; in head waves, sway is rounding noise
-_DEPTH = 12  # earlier iterations that Anderson's method combines
+_DEPTH = 150  # earlier iterations that Anderson's method combines
 _MIXING = 0.5  # share of the remaining correction that is applied
 
 
@@ -135,9 +134,12 @@ def _fixed_point(
 ) -> NDArray:
     """Return the amplitudes (f, q) that an update reproduces, by Anderson's method."""
     same_unit = np.equal.outer(*[[dof_unit(dof) for dof in dofs]] * 2)
-    steps: deque[tuple[NDArray, NDArray]] = deque(maxlen=_DEPTH)
+    # The last changes of the weighted correction and of the mixed motion, and their products.
+    changes = np.empty((_DEPTH, 2 * motion.size), np.float32)
+    moves = np.empty((_DEPTH, *motion.shape), np.complex64)
+    products = np.empty((_DEPTH, _DEPTH))
     weights = before = None
-    for _ in range(MAX_ITERATIONS):
+    for count in range(MAX_ITERATIONS):
         proposed = update(motion)
         size = np.linalg.norm(proposed, axis=0)
         size = np.maximum(size, _NEGLIGIBLE * (same_unit * size).max(axis=1) + 1e-12)
@@ -145,19 +147,17 @@ def _fixed_point(
         if not errors.max() > tolerance:
             break
         weights = 1 / size if weights is None else weights
-        correction = as_real(((proposed - motion) * weights).ravel())
-        motion = motion + _MIXING * (proposed - motion)
+        correction = np.float32(as_real(((proposed - motion) * weights).ravel()))
+        motion = mixed = motion + _MIXING * (proposed - motion)
         if before is not None:
-            steps.append((correction - before[0], motion - before[1]))
-        before = correction, motion
-        if steps:
-            changes, moves = map(np.array, zip(*steps, strict=True))
-            products = changes @ changes.T
+            k, kept = (count - 1) % _DEPTH, min(count, _DEPTH)
+            changes[k], moves[k] = correction - before[0], mixed - before[1]
+            products[k, :kept] = products[:kept, k] = changes[:kept] @ changes[k]
             # Tikhonov regularisation, because successive differences become parallel.
-            products += 1e-8 * np.diag(np.diag(products))
-            motion = motion - np.tensordot(
-                np.linalg.solve(products, changes @ correction), moves, 1
-            )
+            matrix = products[:kept, :kept] * (1 + 1e-5 * np.eye(kept))
+            shares = np.linalg.solve(matrix, changes[:kept] @ correction)
+            motion = mixed - np.tensordot(np.float32(shares), moves[:kept], 1)
+        before = correction, mixed
     if not errors.max() <= tolerance:
         raise ValueError(
             f"the iteration does not converge: {dofs[errors.argmax()]} still changes by "

@@ -217,7 +217,8 @@ class _Catenaries(NonlinearForce):
     def residual(self, motion: np.ndarray) -> np.ndarray:
         linear, moved = self.restoring, self.record.series(motion, _CATENARY_STEP)
         position = self.position + moved
-        self.state = state = mooring_state(self.system, position, near=self.state)
+        start = self.state and self.state.point_position
+        self.state = state = mooring_state(self.system, position, start, self.state)
         force = state.force - self.steady + moved @ linear.stiffness.T
         tension = np.hstack([state.fairlead_tension, state.anchor_tension])
         tension -= linear.tension + (position - linear.mean) @ linear.gradient.T
