@@ -23,14 +23,13 @@ from fowtio.formats.netcdf import write_dataset
 from fowtio.formats.openfast.edit import set_matrix, set_values
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.series.read import read_timeseries
-from fowtio.formats.timeseries import TimeSeries
 from fowtio.openfast.input_files import WIND, WIND_FIELD
 from fowtio.openfast.runs import record, run_all, run_program, write_runs
 from fowtio.study.study_file import Study
 from validation.tools.scorecard.references import pooled_statistics, reduce_record
 from validation.tools.scorecard.report import FOLDER
 from validation.tools.scorecard.score import STUDY, score_channels
-from validation.tools.scorecard.simulate import TRANSIENT, reference_plan
+from validation.tools.scorecard.simulate import reference_plan
 
 RECORDS = FOLDER / "paired"
 PERIOD = 600.0  # s
@@ -38,6 +37,7 @@ _SEED = 50  # after those of the statistical references
 # tau1_const [s]: 45 s for the 22 MW rotor, and otherwise in proportion to the radius
 _INFLOW_TIMES = {"nrel5mw": 20, "dtu10mw": 28, "iea15mw": 38, "iea22mw": 45}
 _TLP_HEAVE_DAMPING = 6e5  # N s/m, about 1 % of critical; without it the heave never settles
+_LONG_TRANSIENT = 600.0  # s; in operation, a semisubmersible still surges freely after 200 s
 _INPUTS = ("Wave1Elev", "Azimuth")
 
 
@@ -67,16 +67,14 @@ def make_record(name: str, study: Study, case: LoadCase, folder: Path, program: 
     """Run OpenFAST, and store what is needed to repeat the comparison with its record."""
     floater = study.path.parent.name
     plan = replace(reference_plan(floater, case, _SEED, _SEED + 1), duration=PERIOD)
+    if floater.startswith("semi") and case.parked is None:
+        plan = replace(plan, transient=_LONG_TRANSIENT)
     folder = work_folder(folder, floater)
     _, (run,) = write_runs(replace(study, cases=(case,)), folder, plan)
     run_all([run], folder, program, jobs=1)
-    store(name, case, read_timeseries(record(folder, run)), folder / run.name / WIND)
-
-
-def store(name: str, case: LoadCase, series: TimeSeries, wind_input: Path) -> None:
-    """Write the statistics of a record, its waves and azimuth, and the input of its wind field."""
-    write_dataset(RECORDS / f"{name}.nc", reduce_record(series, case, TRANSIENT))
-    rows = series.time > TRANSIENT - 1e-3
+    series = read_timeseries(record(folder, run))
+    write_dataset(RECORDS / f"{name}.nc", reduce_record(series, case, plan.transient))
+    rows = series.time > plan.transient - 1e-3
     columns = [series.names.index(channel) for channel in _INPUTS]
     inputs = replace(
         series,
@@ -86,7 +84,7 @@ def store(name: str, case: LoadCase, series: TimeSeries, wind_input: Path) -> No
         units=tuple(series.units[k] for k in columns),
     )
     write_outb(inputs, RECORDS / f"{name}.outb")
-    write_file(RECORDS / f"{name}.inp", wind_input.read_text())
+    write_file(RECORDS / f"{name}.inp", (folder / run.name / WIND).read_text())
 
 
 def score_record(
@@ -100,7 +98,7 @@ def score_record(
             raise ModelError(error)
     waves, wind = RECORDS / f"{name}.outb", folder / WIND_FIELD
     simulated = fowtio.simulate(fowtio.build(study), case, waves=waves, wind=wind)
-    model = pooled_statistics(reduce_record(simulated, case, TRANSIENT), PERIOD)
+    model = pooled_statistics(reduce_record(simulated, case, simulated.time[0]), PERIOD)
     recorded = xr.load_dataset(RECORDS / f"{name}.nc", engine="h5netcdf")
     reference = pooled_statistics(recorded, PERIOD)
     reference[reference.filter(like="_interval").columns] = 0.0
