@@ -27,9 +27,12 @@ from model.environment.rotor_wind import band_means
 from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
 from model.environment.wind_grid import WindGrid
 from model.frequencies import band_edges
+from model.interpolation import interpolate
 from model.turbine.aeroelastic.aerodynamics import AerodynamicLoads
 
-_ORDERS = 6  # multiples of the blade-passing frequency
+_ORDERS = 16  # multiples of the blade-passing frequency; they reach the modes of slow rotors
+_TABULATED = np.array([0, 1, 2, 3, 5, 8, 11])  # the other multiples are interpolated
+_MIRRORED = 3  # up to this multiple, the line at the negative frequency contributes too
 _RATES = 18  # at which the coherence is tabulated
 _INCOHERENT = 6.0  # coherence rate times grid spacing at which the nodes are independent
 _RANK_TOLERANCE = 2e-3  # of the standard deviation of a load
@@ -66,7 +69,7 @@ class TurbulentLoads:
         self.grid = grid
         blades = loads.state.kinematics.structure.rotor.blades
         locked = loads.state.kinematics.locked
-        self.orders = blades * np.arange(1 if locked else _ORDERS + 1)
+        self.orders = blades * _TABULATED[: 1 if locked else None]
         position = loads.refined(loads.elements.points.position[0])
         on_tower = (loads.tower_sensitivity @ loads.air.wind.axes) * needed[:, None]
         (self.blades, on_blades), (self.tower, on_tower) = map(_principal, (on_blades, on_tower))
@@ -109,14 +112,17 @@ class TurbulentLoads:
             width = np.diff(cells)
             edges = band_edges(omega)
             variance = np.moveaxis(self._densities(centre) * width, -1, 0)
-            for k, order in enumerate(self.orders[1:], start=1):
+            for k in range(1, _ORDERS + 1):
+                order = k * self.orders[1]
                 spread = np.hypot(order * self.speed_std, 0.6 * width)
-                for side, sign in enumerate((1, -1)):
+                # The table falls with about the fourth power of the order, which is taken out.
+                shares = interpolate([k], _TABULATED, np.diag((_TABULATED / k) ** 4))[0]
+                used = np.flatnonzero(shares)
+                for side, sign in enumerate((1, -1) if k <= _MIRRORED else (1,)):
                     distance = edges[:, None] - centre - sign * order * self.speed
-                    density = np.diff(scipy.special.ndtr(distance / spread), axis=0).T / np.diff(
-                        edges
-                    )
-                    weights[:, side, k] = np.tensordot(density.T, variance, 1)
+                    in_bands = np.diff(scipy.special.ndtr(distance / spread), axis=0)
+                    density = np.tensordot(in_bands / np.diff(edges)[:, None], variance, 1)
+                    weights[:, side, used] += shares[used, None, None] * density[:, None]
         table = self.table if rows is None else rows.astype(np.float32) @ self.table
         real, imag = table.reshape(2, weights[0, 0].size, -1)
         above, below = weights.reshape(len(omega), 2, -1).swapaxes(0, 1)
