@@ -10,6 +10,7 @@ import math
 from dataclasses import dataclass, replace
 
 import numpy as np
+import scipy
 
 from fowtio.analysis.analyse import with_rotor
 from fowtio.analysis.load_case import case_label
@@ -69,6 +70,8 @@ class Realisation:
         The time of the field that is at the origin at the first instant [s].
     rotor_wind : (t,) array, optional
         Rotor-effective wind speed [m/s], instead of a field.
+    known_below : float
+        Above this frequency [Hz], that wind is random too.
     within : float, optional
         Standard deviation of the wind speed within the disk in that wind [m/s].
     azimuth : (t,) array, optional
@@ -82,6 +85,7 @@ class Realisation:
     field: WindField | None = None
     start: float = 0.0
     rotor_wind: np.ndarray | None = None
+    known_below: float = np.inf
     within: float | None = None
     azimuth: np.ndarray | None = None
 
@@ -154,14 +158,20 @@ def _samples_per_period(given: Realisation, time_scale: float) -> int:
 def _amplitudes(series: np.ndarray, samples: int, count: int) -> np.ndarray:
     """Return `count` amplitudes of a series (t,) about its mean, in a period of some samples.
 
-    After a shorter series, its mirrored end fades into its mirrored beginning.
+    A shorter series continues with the values that its spectrum makes most likely (kriging). Loads
+    precede the waves at the origin by some seconds, so a kink would disturb the end of the series.
     """
     series = series[:samples] - series[:samples].mean()
     more = samples - len(series)
-    after, before = (np.pad(series, side, "reflect") for side in ((0, more), (more, 0)))
-    fade = np.sin(np.pi / 2 * (np.arange(more) + 0.5) / max(more, 1)) ** 2
-    after[len(series) :] += fade * (before[:more] - after[len(series) :])
-    lines = fourier.amplitudes(after)[1 : min(count, samples // 2)]
+    whole = np.pad(series, (0, more))
+    if more and series.any():
+        density = scipy.signal.welch(series, nperseg=min(len(series), more), nfft=samples)[1]
+        precision = 1 / (density + 1e-6 * density.max())
+        coupling = np.fft.irfft(precision * np.fft.rfft(whole), samples)[-more:]
+        whole[-more:] = -scipy.linalg.solve_toeplitz(
+            np.fft.irfft(precision, samples)[:more], coupling
+        )
+    lines = fourier.amplitudes(whole)[1 : min(count, samples // 2)]
     return np.pad(lines, (1, count - 1 - len(lines)))
 
 
@@ -223,7 +233,8 @@ def _wind(
     sizes = fourier.spectral_amplitudes(record.omega, spectra.omega, density.T)
     inputs = sizes * fourier.random_phasors(rng, sizes.shape)
     if given.rotor_wind is not None:
-        inputs[:, 0] = _amplitudes(given.rotor_wind, samples, len(record.omega))
+        known = np.count_nonzero(record.omega <= 2 * np.pi * given.known_below)
+        inputs[:known, 0] = _amplitudes(given.rotor_wind, samples, known)
         inputs[0, 0] = 2 * (given.rotor_wind.mean() - point.wind_speed)
     return WindOfInputs(turbine, record, azimuth, given.within, spectra, inputs)
 

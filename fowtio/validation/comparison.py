@@ -41,12 +41,11 @@ from fowtio.validation.reference.rotor_wind import recorded_winds
 from fowtio.validation.reference.wind_field import SAME, start_in_field
 from fowtio.validation.replay.record_checks import DOUBT, check_constant, check_records
 from fowtio.validation.replay.responses import (
-    THRUST_TOP,
     Replay,
-    replay_in_wind,
-    replay_spectra,
+    replay_simulated,
     replay_waves,
     respond_with_quadratic_drag,
+    wind_of_thrust,
 )
 from fowtio.validation.replay.transfer import EXCITED, TransferModel, slowest_period, transfer_model
 from fowtio.validation.results import (
@@ -74,10 +73,9 @@ from model.timeseries.errors import (
     seen_by_record,
 )
 from model.timeseries.estimation import FEWEST, Estimate, choose_segment, estimate
-from model.timeseries.reconstruct import correlation, with_phases_of
+from model.timeseries.reconstruct import correlation
 
 TRANSIENT = 200.0  # s, at least a period of surge, of a simulation in a turbulent wind
-MAX_FREQUENCY = 0.45  # Hz, of reconstructed time histories
 STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 SHORTEST_SEGMENT = 50.0  # s, five wave periods
 MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
@@ -219,16 +217,15 @@ def _compare_spectra(
     spectra = estimate(
         stationary.cut(records.waves), stationary.cut(records.channels), records.step, segment
     )
-    if winds:
-        replay = replay_in_wind(model, stationary, spectra, *winds)
-    elif model.in_long_crested_waves:
+    if model.in_long_crested_waves and not winds:
         replay = replay_waves(model, stationary, spectra)
         if quadratic_drag:
             memory = _radiation_memory(deck) if deck else None
             nonlinear = respond_with_quadratic_drag(model, stationary, radiation_memory=memory)
             replay = replace(replay, responses=replay.responses | nonlinear)
     else:
-        replay = replay_spectra(model, stationary, spectra)
+        winds = winds or wind_of_thrust(model, stationary)
+        replay = replay_simulated(model, stationary, spectra, *winds)
     found = _compare(model, reference, records, stationary, spectra, replay)
     small = {(c.channel, c.quantity) for c in found.checks if c.negligible}
     return replace(found, findings=found.findings + check_records(model, records, small))
@@ -297,7 +294,7 @@ def _compare(
 ) -> SpectralValidation:
     """Compare the prediction with the whole records, and the replay with their stationary part."""
     kind = WAVES if model.in_long_crested_waves else SPECTRA
-    histories, correlations = _histories(model, stationary, replay)
+    histories, correlations = _histories(stationary, replay)
     each, datum = _counted(stationary), records.datum
     errors = channel_errors(replay.statistics, of_all(each, records.names), datum)
     figures: dict[str, Any] = {
@@ -306,7 +303,7 @@ def _compare(
         **_variants(spectra, replay),
         **_amplitude_errors(model, stationary, spectra, replay),
         **_record_figures(model, stationary, spectra),
-        **correlations,
+        "correlation_same_waves": correlations,
     }
     if replay.random_fraction is not None:
         # of a sum whose random part, a fraction r of the variance, is another one in the records
@@ -314,9 +311,7 @@ def _compare(
         figures["interval_in_records"] = figures["interval"] * np.sqrt(fraction * (2 - fraction))
         one_by_one = [channel_errors(a, b, datum) for a, b in zip(replay.each, each, strict=True)]
         figures["in_each_record"] = list(zip(*one_by_one, strict=True))
-    top = np.inf if replay.each else THRUST_TOP / model.time_scale
     seen = seen_by_record(model.frequency, records.duration)
-    rotor_wind = np.where(model.frequency < top, model.wind, 0.0)
     return SpectralValidation(
         **_evaluated(kind, model.prediction, reference, records, errors, figures),
         estimate=spectra,
@@ -326,7 +321,7 @@ def _compare(
         band=_band(model),
         wave_error=_input_error(model, records, records.waves, model.waves.sum(axis=0)),
         wind_error=_input_error(model, records, records.wind, model.hub_wind * seen),
-        rotor_wind_error=_input_error(model, records, replay.rotor_wind, rotor_wind * seen),
+        rotor_wind_error=_input_error(model, records, replay.rotor_wind, model.wind * seen),
     )
 
 
@@ -428,10 +423,7 @@ def _prediction_errors(prediction: LoadCaseResult, records: Records) -> list[Cha
 
 def _variants(spectra: Estimate, replay: Replay) -> dict[str, np.ndarray]:
     """Errors (c) of the standard deviations of variants of the model."""
-    values = {"std_error_hub_wind": replay.std_hub_wind} | {
-        f"std_error_{name}": r.std for name, r in replay.responses.items()
-    }
-    errors = {name: std / spectra.std - 1 for name, std in values.items() if std is not None}
+    errors = {f"std_error_{name}": r.std / spectra.std - 1 for name, r in replay.responses.items()}
     if replay.other_starts:
         changes = [start.std - replay.responses["same_waves"].std for start in replay.other_starts]
         errors["start_interval"] = _interval(changes) / spectra.std
@@ -457,12 +449,8 @@ def _amplitude_errors(
         weight, confidence = np.sqrt(spectra.input_spectrum)[:, None], spectra.coherence
         raos["smoothed"] = replay.rao.smoothed
     else:
-        exact = replay.spectrum_unsmoothed
-        if exact is None:  # the model's records are seen through the window alone
-            exact = np.zeros_like(replay.spectrum)
-        target, amplitude, unsmoothed = (
-            np.sqrt(np.nan_to_num(s)) for s in (spectra.output_spectrum, replay.spectrum, exact)
-        )
+        target, amplitude = np.sqrt(spectra.output_spectrum), np.sqrt(replay.spectrum)
+        unsmoothed = np.zeros_like(target)  # a simulation is seen through the window alone
         weight, confidence = np.ones((1, 1)), np.ones_like(target)
 
     def error(values, against=target, band=whole) -> np.ndarray:
@@ -491,7 +479,6 @@ def _scatter(
     model: TransferModel, records: Records, spectra: Estimate, replay: Replay
 ) -> np.ndarray:
     """The RAO error (c) that the incoherent part of the records can cause, at the 95 % level."""
-    assert replay.series is not None  # every replay of one long-crested sea has them
     recorded = records.cut(records.channels)
     with_replay = [
         estimate(
@@ -555,41 +542,16 @@ def _record_figures(
     }
 
 
-def _histories(
-    model: TransferModel, records: Records, replay: Replay
-) -> tuple[ComparedHistories, dict[str, np.ndarray]]:
+def _histories(records: Records, replay: Replay) -> tuple[ComparedHistories, np.ndarray]:
     """Histories of the first record, and the correlations (c) over all records."""
-    reference = [y - y.mean(axis=0) for y in records.cut(records.channels)]
-    phases, replayed, correlations = None, None, {}
-    if replay.fine_spectrum is not None:
-        phases = [_with_phases(y, records.step, model, replay.fine_spectrum) for y in reference]
-        correlations["correlation"] = _mean_correlation(phases, reference)
-    if replay.series is not None:
-        correlations["correlation_same_waves"] = _mean_correlation(replay.series, reference)
-        replayed = replay.series[0] - replay.series[0].mean(axis=0)
-    time = (records.start + np.arange(len(reference[0]))) * records.step
+    reference = records.cut(records.channels)
+    simulated = replay.responses.get("quadratic_drag", replay).series
     first = ComparedHistories(
-        time=time, reference=reference[0], phases=phases[0] if phases else None, replayed=replayed
+        time=(records.start + np.arange(len(reference[0]))) * records.step,
+        reference=reference[0] - reference[0].mean(axis=0),
+        replayed=simulated[0] - simulated[0].mean(axis=0),
     )
-    return first, correlations
-
-
-def _with_phases(
-    reference: np.ndarray, step: float, model: TransferModel, spectrum: np.ndarray
-) -> np.ndarray:
-    """Series (t, c) with the amplitudes of the model and the phases of a record."""
-    columns = zip(reference.T, spectrum.T, strict=True)
-    return np.stack(
-        [
-            with_phases_of(y, step, s, model.frequency, MAX_FREQUENCY / model.time_scale)
-            for y, s in columns
-        ],
-        axis=1,
-    )
-
-
-def _mean_correlation(series, reference) -> np.ndarray:
-    return np.mean([correlation(a, b) for a, b in zip(series, reference, strict=True)], axis=0)
+    return first, np.mean(list(map(correlation, simulated, reference)), axis=0)
 
 
 def _input_error(

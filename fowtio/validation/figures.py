@@ -67,8 +67,7 @@ def drawings(
         for label, names in groups.items():
             yield _spectra_figure(comparison, names, label)
         shown = _present(comparison, (*MOTIONS, TOWER[0])) or [comparison.channels[0].name]
-        closed_loop = _present(comparison, ROTOR) if comparison.in_operation else []
-        yield _history_figure(comparison, [*shown, *closed_loop])
+        yield _history_figure(comparison, [*shown, *_present(comparison, ROTOR)])
     if decays:
         yield _decay_figure(decays)
 
@@ -309,30 +308,26 @@ def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Dra
     part = histories.time < histories.time[0] + window
     time = histories.time[part]
     x = Axis(low=time[0], high=time[0] + window, label="Time [s]")
-    shown = [("reference", histories.reference, INK, "")]
-    if comparison.kind != WAVES and histories.phases is not None:
-        shown.append(("model, phases of the reference", histories.phases, BLUE, ""))
-    if histories.replayed is not None:
-        effective = "same waves and rotor wind" if comparison.kind != WAVES else "same waves"
-        shown.append((f"model, {effective}", histories.replayed, ORANGE, DASHED))
+    shown = [
+        ("reference", histories.reference, INK, ""),
+        ("replay", histories.replayed, ORANGE, DASHED),
+    ]
 
     def panel(k: int, unit: str, factor: float) -> Panel:
         channel = comparison.channels[k]
-        correlation = [] if comparison.kind == WAVES else [channel.correlation]
-        correlation.append(channel.correlation_same_waves)
-        found = " and ".join(f"{c:.3f}" for c in correlation if np.isfinite(c))
+        found = channel.correlation_same_waves
         curves = [
             Curve(x=time, y=values[part, k] * factor, label=text, colour=colour, dash=dash, width=1)
             for text, values, colour, dash in shown
         ]
         y = linear_axis(np.concatenate([c.y for c in curves]))
-        title = f"{panel_label(channel.name)} [{unit}], correlation {found}"
+        title = f"{panel_label(channel.name)} [{unit}], correlation {found:.3f}"
         return Panel(title=title, x=x, plots=[Plot(curves=curves, y=y, height=96)], width=FULL)
 
     caption = (
         f"Load case {comparison.title}: first {window:.0f} s of the first record after the"
         " transient, as deviations from the mean. The correlations with the reference cover all"
-        " records, in the order of the legend."
+        " records."
     )
     chart = _panels(comparison, names, panel)
     return _drawing(comparison, "histories", "Time histories", caption, chart)

@@ -102,7 +102,7 @@ class ChannelComparison(ChannelErrors):
     Attributes
     ----------
     in_each_record : tuple of ChannelErrors
-        The same figures for each record by itself, of a turbine in operation.
+        The same figures for each record by itself, if the replay is a simulation.
     prediction : ChannelErrors
         The result of `fowtio run`, with nothing taken from the records.
     interval : float
@@ -113,12 +113,10 @@ class ChannelComparison(ChannelErrors):
     equivalent_interval, step_bias : float
         The same two for the DEL; the bias is due to peaks between the samples.
     interval_in_records : float
-        The interval of `std_error` of a turbine in operation: for the part that follows neither
+        The interval of `std_error` of a simulation: for the part that follows neither
         waves nor wind of the records.
-    std_error_hub_wind : float
-        Error with the load case's wind scaled to that of the records at the hub.
     std_error_same_waves : float
-        Error with the model driven by the records of waves (and rotor wind) themselves.
+        Error with the linear model driven by the records of the waves themselves.
     std_error_quadratic_drag, std_error_memory : float
         Besides, with quadratic drag, and with the radiation memory of HydroDyn as well.
     scatter : float
@@ -147,8 +145,6 @@ class ChannelComparison(ChannelErrors):
         Mean coherence of the reference with its waves.
     excess_kurtosis : float
         Of the reference.
-    correlation : float
-        Of the reference with a series of the model's amplitudes and the reference's phases.
     correlation_same_waves : float
         Of the reference with the model driven by its waves (and rotor wind).
     checks : tuple of Check
@@ -165,7 +161,6 @@ class ChannelComparison(ChannelErrors):
     equivalent_interval: float = NAN
     interval: float = NAN
     interval_in_records: float = NAN
-    std_error_hub_wind: float = NAN
     std_error_same_waves: float = NAN
     std_error_quadratic_drag: float = quantity(key="std_error_nonlinear", default=NAN)
     std_error_memory: float = NAN
@@ -186,7 +181,6 @@ class ChannelComparison(ChannelErrors):
     peak_leakage: float = NAN
     coherence_mean: float = NAN
     excess_kurtosis: float = NAN
-    correlation: float = NAN
     correlation_same_waves: float = NAN
     tolerance: Tolerance = internal()
     checks: tuple[Check, ...] = ()
@@ -219,16 +213,13 @@ class ComparedHistories:
     time : (t,) array
         [s]
     reference : (t, c) array
-    phases : (t, c) array, or None
-        Amplitudes of the model with the phases of the reference; not of a turbine in operation.
-    replayed : (t, c) array, or None
+    replayed : (t, c) array
         The model driven by the waves (and rotor wind) of the record.
     """
 
     time: np.ndarray
     reference: np.ndarray
-    phases: np.ndarray | None
-    replayed: np.ndarray | None
+    replayed: np.ndarray
 
     __repr__ = brief_repr
 
@@ -355,8 +346,3 @@ class SpectralValidation(Validation):
     rotor_wind_error: float
 
     __repr__ = brief_repr
-
-    @property
-    def in_operation(self) -> bool:
-        """Whether the closed-loop rotor was simulated in the wind of the records."""
-        return bool(self.replay.each)

@@ -95,7 +95,7 @@ def channel_tables(comparison: Validation) -> tuple[Table, ...]:
         note = (
             f"The replay takes from the reference: {'; '.join(comparison.replay.from_reference)}."
         )
-        if comparison.in_operation:
+        if comparison.replay.each:
             note += f" {_COUNTED}"
         tables.append(_statistics(comparison, REPLAY, note))
     return tuple(table for table in tables if table is not None)

@@ -87,8 +87,10 @@ def test_history_of_the_rotor_is_simulated(rated):
     speed, pitch, torque, power = map(series.channel, ["RotSpeed", "BldPitch1", "GenTq", "GenPwr"])
     assert pitch.min() == 0.0
     assert 1e3 * torque.max() == pytest.approx(RATED_TORQUE, rel=1e-4)
-    # Gear ratio 97 and efficiency 0.944; the factors are interpolated separately.
-    np.testing.assert_allclose(power, 0.944 * 97 * torque * speed * np.pi / 30, rtol=1e-3)
+    # Gear ratio 97 and efficiency 0.944. Means over 10 s omit the torsion of the drivetrain, by
+    # which the generator speed differs from that of the rotor.
+    both = np.array([power, 0.944 * 97 * torque * speed * np.pi / 30]).reshape(2, 120, -1).mean(2)
+    np.testing.assert_allclose(*both, rtol=1e-3)
 
 
 def test_a_long_time_step_is_reported(study, tmp_path):

@@ -37,9 +37,10 @@ def test_median_errors_against_openfast(tmp_path, monkeypatch, name, std, equiva
 
 def test_given_waves_reproduce_their_response(parked):
     """A part of a record does not repeat, so its response differs during the transient."""
-    whole = fowtio.simulate(parked, duration=900.0, step=0.25)
+    calm = replace(parked.cases[0], wind_speed=0.0, turbulence=None)
+    whole = fowtio.simulate(parked, calm, duration=900.0, step=0.25)
     part = replace(whole, time=whole.time[:2800], data=whole.data[:2800])
-    again = fowtio.simulate(parked, waves=part, seed=2)
+    again = fowtio.simulate(parked, calm, waves=part, seed=2)
     for name in ("PtfmHeave", "TwrBsMyt"):
         difference = (again.channel(name) - part.channel(name))[1600:]
         assert difference.std() < 0.05 * part.channel(name).std(), name

@@ -131,11 +131,11 @@ def test_relative_elevation_in_long_and_short_waves(oc4, oc4_loads):
 
 def test_synthesised_histories_have_the_spectra(oc4, oc4_loads):
     """Variance is the sum of the lines' squares; waves, wind and gradients on one line add with
-    random phases, and the surge peak has some 30 lines in four hours, so a standard deviation
-    scatters by 0.5 / sqrt(30) = 9 %; three quarters of that are allowed.
+    random phases, and the surge peak has some 60 lines in eight hours, so a standard deviation
+    scatters by 0.5 / sqrt(60) = 6.5 %.
     """
     item = oc4_loads["operating"]
-    series = simulate_channels(item, Realisation(count=8 * 3600, step=0.5, seed=4))
+    series = simulate_channels(item, Realisation(count=16 * 3600, step=0.5, seed=4))
     data, expected = np.transpose(list(series.values())[2:]), item.statistics
     moving = expected.std > 1e-3 * expected.std.max()
     np.testing.assert_allclose(data.std(axis=0)[moving], expected.std[moving], rtol=0.07)

@@ -45,11 +45,11 @@ def warnings(results):
 
 
 def nonlinear_std(result, elevation, channels):
-    """Return standard deviations by harmonic balance, for a record with steps of 1 s."""
+    """Return simulated standard deviations in steps of 1 s; the last may begin a new period."""
     series = simulate_channels(
         result, Realisation(count=len(elevation), step=1.0, elevation=elevation)
     )
-    return np.array([series[name].std() for name in channels])
+    return np.array([series[name][:-1].std() for name in channels])
 
 
 def test_drag_by_depth_in_a_current(oc4):
@@ -73,7 +73,7 @@ def test_filter_of_the_end_drag(oc4):
 
 def test_regular_wave_at_the_heave_resonance(oc4):
     results = oc4(WaveMod=1, WaveHs=2, WaveTp=17, WaveTMax=170)
-    expected = nonlinear_std(results[0], np.cos(2 * np.pi * np.arange(170) / 17), ["PtfmHeave"])
+    expected = nonlinear_std(results[0], np.cos(2 * np.pi * np.arange(341) / 17), ["PtfmHeave"])
     # The band is 1 % wide. Gaussian drag coefficients would be 33 % too large.
     assert statistic(results, "PtfmHeave") == pytest.approx(expected[0], rel=0.01)
     heave, amplitude = results[0].statistics.select(["PtfmHeave"]), 2**0.5 * expected[0]

@@ -85,9 +85,6 @@ def test_histories_follow_from_waves_and_thrust(wind):
     """Surge, heave and pitch of the reference are predicted in time: correlation above 0.98."""
     for name in ("PtfmSurge", "PtfmHeave", "PtfmPitch", "T[2]"):
         assert of(wind, name).correlation_same_waves > 0.98
-        # amplitudes of a smooth spectrum: a Gaussian record allows sqrt(pi)/2 = 0.886 on average,
-        # narrow bands a little more
-        assert 0.8 < of(wind, name).correlation < 0.95
 
 
 def test_motion_and_thrust_move_the_mean(wind, steady):

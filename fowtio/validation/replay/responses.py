@@ -21,14 +21,12 @@ from model.hydro.convolution import convolved_radiation
 from model.loads.fatigue import stress_moments
 from model.loads.statistics import Statistics, moment_statistics, with_periodic, with_range_factor
 from model.loads.synthesis import range_factor
-from model.timeseries.errors import seen_by_record
 from model.timeseries.estimation import Estimate, estimate
 from model.timeseries.reconstruct import driven_by
 from model.timeseries.sampling import ratio
 
 THRUST_TOP = 0.2  # Hz: below the passing of the blades
 OTHER_STARTS = 8  # replays after other waves, which show the effect of the unknown initial state
-_THRUST_WIND = "the low-frequency rotor-effective wind speed, computed from thrust and hub motion"
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -39,12 +37,15 @@ class RecordsResponse:
     ----------
     std : (c,) array
         Standard deviations.
-    rao : (n, c) array, or None
+    rao : (n, c) array
         RAO magnitudes, estimated as those of the reference.
+    series : sequence of (t, c) arrays
+        Of a simulation.
     """
 
     std: np.ndarray
-    rao: np.ndarray | None = None
+    rao: np.ndarray
+    series: Sequence[np.ndarray] = ()
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -83,19 +84,12 @@ class Replay:
         In the inputs of each record; only of a simulation.
     random_fraction : (c,) array, or None
         Fraction of the variance of a simulation that follows neither waves nor wind of the records.
-    std_hub_wind : (c,) array, or None
-        Standard deviations in the wind of the load case, scaled to the spectrum of the records at
-        the hub.
     spectrum, wave_spectrum : (n, c) arrays
         Response spectra per Hz in the inputs of the records, and the part that waves cause.
-    spectrum_unsmoothed : (n, c) array, or None
-        The first as it is, without the window of the estimate.
-    fine_spectrum : (k, c) array, or None
-        Response spectra per Hz on the frequencies of the `TransferModel`; None in operation.
     rao : ModelRaos or None
         Only in one long-crested sea without turbulence.
-    series : list of (t, c) arrays, or None
-        Time series of the model for the waves (and the rotor wind) of each record.
+    series : list of (t, c) arrays
+        Time series of the model for the waves and the wind of each record.
     responses : dict of str to RecordsResponse
         "same_waves" of the linear model, "quadratic_drag", and "memory" with HydroDyn's radiation
         memory too.
@@ -111,13 +105,10 @@ class Replay:
     from_reference: tuple[str, ...]
     each: tuple[SampleStatistics, ...] = ()
     random_fraction: np.ndarray | None = None
-    std_hub_wind: np.ndarray | None = None
     spectrum: np.ndarray
     wave_spectrum: np.ndarray
-    spectrum_unsmoothed: np.ndarray | None = None
-    fine_spectrum: np.ndarray | None = None
     rao: ModelRaos | None = None
-    series: list[np.ndarray] | None
+    series: list[np.ndarray]
     responses: dict[str, RecordsResponse] = field(default_factory=dict)
     other_starts: tuple[RecordsResponse, ...] = ()
     rotor_wind: list[np.ndarray] | None = None
@@ -148,7 +139,6 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         )
 
     same_waves = response(series)
-    assert same_waves.rao is not None
     random = np.random.default_rng(0)
     other_starts = [_after_random_waves(model, records, random) for _ in range(OTHER_STARTS)]
     fine = (
@@ -156,10 +146,15 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         + model.incoherent
     )
     std = np.sqrt(spectrum.sum(axis=0) * frequency[1] + outside_waves)
-    mean = _mean_with_recorded_thrust(model, records)
+    wind = _mean_wind_change(model, records)
+    mean = model.mean_with(model.point.system.wind_force * wind, wind)
     return Replay(
         statistics=_statistics(model, fine, mean, std, records.duration),
-        from_reference=("the wave spectrum", *_drift_source(drift), *_mean_source(model, records)),
+        from_reference=(
+            "the wave spectrum",
+            *(["the wave groups, for the variance of slow drift"] if np.any(drift[0]) else []),
+            *(["the mean thrust and mean platform pitch"] if wind else []),
+        ),
         rao=ModelRaos(
             magnitude=same_waves.rao,
             smoothed=smoothed,
@@ -168,64 +163,14 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
             coherence=model.coherence,
         ),
         spectrum=spectrum,
-        spectrum_unsmoothed=np.nan_to_num(unsmoothed) ** 2 * waves,
         wave_spectrum=spectrum,
-        fine_spectrum=fine,
         series=[a + b for a, b in zip(series, drift, strict=True)],
         responses={"same_waves": same_waves},
         other_starts=tuple(map(response, other_starts)),
     )
 
 
-def replay_spectra(model: TransferModel, records: Records, reference: Estimate) -> Replay:
-    """Replay the records of any sea and wind with the rotor speed and pitch held, or parked."""
-    model, drift = with_drift_of_records(model, records)
-    rotor_wind = effective_wind(model, records)
-    waves, wind = _recorded_waves(model, reference), _recorded_wind(model, records, rotor_wind)
-    ratio = _hub_wind_ratio(model, records)
-    of_waves, of_wind = model.response_spectra(waves, wind)
-    spectrum = of_waves + of_wind
-    seen = seen_by_record(model.frequency, records.duration)[:, None]
-
-    def std(spectra: np.ndarray) -> np.ndarray:
-        return model.std(spectra * seen)
-
-    std_hub_wind = None
-    if ratio is not None:
-        expected = model.response_spectra(waves, model.wind)[1]
-        std_hub_wind = std(of_waves + expected * ratio[:, None])
-    series, responses = None, {}
-    if rotor_wind is not None and len(model.waves) == 1:
-        series = [
-            _driven(w, model.to_wave[0], model, records) + _driven(u, model.to_wind, model, records)
-            for w, u in zip(records.waves, rotor_wind, strict=True)
-        ]
-        variance = np.mean([s.var(axis=0) for s in series], axis=0)
-        total = np.sqrt(variance + model.std(model.incoherent + model.of_cross_wind) ** 2)
-        responses["same_waves"] = RecordsResponse(std=total)
-        series = [a + b for a, b in zip(series, drift, strict=True)]
-    mean, deviation = _mean_with_recorded_thrust(model, records), std(spectrum)
-    return Replay(
-        statistics=_statistics(model, spectrum, mean, deviation, records.duration),
-        from_reference=(
-            "the wave spectrum",
-            *_drift_source(drift),
-            *([_THRUST_WIND] if rotor_wind is not None else []),
-            *_mean_source(model, records),
-        ),
-        spectrum=model.through_window(spectrum),
-        spectrum_unsmoothed=model.at_estimate(spectrum),
-        wave_spectrum=model.through_window(of_waves),
-        fine_spectrum=spectrum,
-        std_hub_wind=std_hub_wind,
-        series=series,
-        responses=responses,
-        rotor_wind=rotor_wind,
-        rotor_wind_source="" if rotor_wind is None else "thrust",
-    )
-
-
-def replay_in_wind(
+def replay_simulated(
     model: TransferModel,
     records: Records,
     reference: Estimate,
@@ -239,7 +184,7 @@ def replay_in_wind(
     winds : sequence of mapping
         For each record, the attributes of `Realisation` that describe its wind.
     source : str
-        What the wind was taken from.
+        What the wind was taken from; empty if it is unknown.
     """
     azimuths = records.rotor.get("Azimuth", [None] * len(winds))
     simulated = [
@@ -249,15 +194,16 @@ def replay_in_wind(
     series = [_compared(one, records) for one in simulated]
     each = tuple(counted(one, records.step, model.names) for one in series)
     statistics = of_all(each, model.names)
-    # Without a field, the wind inputs other than the rotor-effective one have random phases.
-    random = model.std(model.of_cross_wind) ** 2 * ("field" not in winds[0])
     spectra = estimate(records.cut(records.waves), series, records.step, model.segment)
-    of_waves, _ = model.response_spectra(_recorded_waves(model, reference), model.wind)
+    of_waves, of_wind = model.response_spectra(_recorded_waves(model, reference))
+    # The phases of the other wind inputs are random, and so are the headings of the waves.
+    random = (model.of_cross_wind if source else of_wind) * ("field" not in winds[0])
+    random = model.std(random + of_waves * (len(model.waves) > 1)) ** 2
     return Replay(
         statistics=statistics,
         from_reference=(
             "the wave elevation",
-            f"the wind, from {source}",
+            *([f"the wind, from {source}"] if source else []),
             *(["the azimuth of the rotor"] if "Azimuth" in records.rotor else []),
         ),
         each=each,
@@ -265,7 +211,7 @@ def replay_in_wind(
         spectrum=spectra.output_spectrum,
         wave_spectrum=model.through_window(of_waves),
         series=series,
-        rotor_wind=[one["RotorWind"] for one in simulated],
+        rotor_wind=[one["RotorWind"] for one in simulated] if source else None,
         rotor_wind_source=source,
     )
 
@@ -312,34 +258,24 @@ def _statistics(
     return replace(found, moments=np.column_stack([std**2, found.moments[:, 1:]]))
 
 
-def _drift_source(drift: Sequence[np.ndarray]) -> list[str]:
-    return ["the wave groups, for the variance of slow drift"] if np.any(drift[0]) else []
-
-
-def _mean_source(model: TransferModel, records: Records) -> list[str]:
-    return ["the mean thrust and mean platform pitch"] if _mean_wind_change(model, records) else []
-
-
-def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] | None:
-    """Rotor-effective wind speed at constant rotor speed and pitch, from thrust and motion.
+def wind_of_thrust(model: TransferModel, records: Records) -> tuple[list[dict[str, Any]], str]:
+    """Return the `recorded_winds` of a rotor at constant speed and pitch, from thrust and motion.
 
     With the model's thrust per wind speed k and the velocity v of the hub, the thrust is
-    F = F0 + k (u - v), so that u = (F - F0) / k + v. Frequencies above 0.2 Hz are left out.
+    F = F0 + k (u - v), so that u = (F - F0) / k + v.
 
-    Returns
-    -------
-    list of (t,) arrays, or None
-        [m/s]; None when the records have no thrust or no surge, and for a parked turbine: the wind
-        drives it by the drag of its tower too, which the thrust does not hold.
+    The wind stays unknown when the records have no thrust or no surge, and for a parked turbine:
+    the wind drives it by the drag of its tower too, which the thrust does not hold.
     """
     turbine = model.point.turbine
     per_speed = float(
         turbine.wind_force @ turbine.frame.inverse.motion(turbine.dofs, ["surge"])[:, 0]
     )
-    if model.point.operation.parked is not None or per_speed <= 0:
-        return None
-    if records.thrust is None or "PtfmSurge" not in records.names:
-        return None
+    held = per_speed > 0 and model.point.operation.parked is None and not model.point.controlled
+    if not held or records.thrust is None or "PtfmSurge" not in records.names:
+        return [{}] * len(records.waves), ""
+    mean = model.point.wind_speed + _mean_wind_change(model, records)
+    top = THRUST_TOP / model.time_scale
     arms = model.point.hub_displacement(model.prediction.model.structure, records.names)
     out = []
     for thrust, channels in zip(records.thrust, records.channels, strict=True):
@@ -350,10 +286,10 @@ def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] |
         wind = fourier.amplitudes(effective[:count]) + 2j * np.pi * hertz * fourier.amplitudes(
             hub[:count]
         )
-        wind[(hertz == 0) | (hertz > THRUST_TOP / model.time_scale)] = 0.0
-        series = fourier.series(wind, count)
-        out.append(np.append(series, series[0]))
-    return out
+        wind[0] = 2 * mean
+        series = fourier.series(wind * (hertz <= top), count)
+        out.append({"rotor_wind": np.append(series, series[0]), "known_below": top})
+    return out, "thrust and hub motion"
 
 
 def respond_with_quadratic_drag(
@@ -389,7 +325,7 @@ def respond_with_quadratic_drag(
             _compared(_simulated(variant, records, k), records) for k in range(len(records.waves))
         ]
         spectra = estimate(records.cut(records.waves), series, records.step, model.segment)
-        responses[name] = RecordsResponse(std=spectra.std, rao=spectra.energy_rao)
+        responses[name] = RecordsResponse(std=spectra.std, rao=spectra.energy_rao, series=series)
     return responses
 
 
@@ -441,38 +377,6 @@ def _recorded_waves(model: TransferModel, reference: Estimate) -> np.ndarray:
     recorded = np.interp(model.frequency, reference.frequency, reference.input_spectrum)
     with np.errstate(divide="ignore", invalid="ignore"):
         return np.where(total > 0, model.waves / total * recorded, 0.0)
-
-
-def _recorded_wind(model: TransferModel, records: Records, rotor_wind) -> np.ndarray:
-    """Spectrum (k) of the rotor-effective wind speed, above 0.2 Hz that of the load case."""
-    if rotor_wind is None:
-        return model.wind
-    recorded = _spectrum(rotor_wind, model, records)
-    effective = np.interp(model.frequency, recorded.frequency[1:], recorded.input_spectrum[1:])
-    return np.where(model.frequency < THRUST_TOP / model.time_scale, effective, model.wind)
-
-
-def _hub_wind_ratio(model: TransferModel, records: Records) -> np.ndarray | None:
-    """Spectrum of the recorded hub wind over that of the load case (k), None without either."""
-    if records.wind is None or not np.any(model.hub_wind):
-        return None
-    recorded = _spectrum(records.wind, model, records)
-    smooth = model.through_window(model.hub_wind[:, None])[:, 0]
-    usable = (recorded.frequency >= 2 / model.segment) & np.isfinite(smooth)
-    usable &= recorded.frequency < 0.2 / records.step
-    ratio = recorded.input_spectrum[usable] / smooth[usable]
-    return np.interp(model.frequency, recorded.frequency[usable], ratio)
-
-
-def _spectrum(series: Sequence[np.ndarray], model: TransferModel, records: Records) -> Estimate:
-    cut = records.cut(series)
-    return estimate(cut, [s[:, None] for s in cut], records.step, model.segment)
-
-
-def _mean_with_recorded_thrust(model: TransferModel, records: Records) -> np.ndarray:
-    """Channel means (c) with the recorded mean thrust instead of that in steady wind."""
-    wind = _mean_wind_change(model, records)
-    return model.mean_with(model.point.system.wind_force * wind, wind)
 
 
 def _mean_wind_change(model: TransferModel, records: Records) -> float:

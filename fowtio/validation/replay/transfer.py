@@ -162,18 +162,16 @@ class TransferModel:
         out[inside] = values[index[inside]]
         return out
 
-    def response_spectra(self, waves, wind) -> tuple[np.ndarray, np.ndarray]:
+    def response_spectra(self, waves: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Response spectra (k, c) per Hz that waves and drag cause, and that the wind causes.
 
         Parameters
         ----------
         waves : (m, k) array
             Wave spectra per Hz.
-        wind : (k,) array
-            Spectrum of the rotor-effective wind per Hz.
         """
         of_waves = np.einsum("mkc,mk->kc", np.abs(self.to_wave) ** 2, waves) + self.incoherent
-        return of_waves, np.abs(self.to_wind) ** 2 * wind[:, None] + self.of_cross_wind
+        return of_waves, np.abs(self.to_wind) ** 2 * self.wind[:, None] + self.of_cross_wind
 
     @property
     def outputs(self) -> LinearOutputs:
