@@ -21,7 +21,7 @@ import numpy as np
 from model.dynamics import batch
 from model.dynamics.dofs import unit_platform_forces
 from model.dynamics.motion import as_real
-from model.frequencies import resampling_weights
+from model.frequencies import integration_weights, resampling_weights
 from model.hydro.slow_drift import DriftingSea
 from model.loads.channels import LinearOutputs, about_mean, channel_rows, channel_transfer
 from model.system.response import Response
@@ -36,11 +36,13 @@ def channel_shape(
     response: Response,
     variance: np.ndarray,
     thrust: ThrustCumulants | None = None,
+    modulated: tuple[np.ndarray, np.ndarray] | None = None,
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return skewness and excess kurtosis (..., c) of channels.
 
-    Of slow drift in waves of one heading, of thrust that does not follow the wind linearly, and of
-    tensions that grow more than linearly with the offset. Drag is left out.
+    Of slow drift in waves of one heading, of thrust that does not follow the wind linearly, of
+    tensions that grow more than linearly with the offset, and of resonances that the harmonics of
+    the rotor meet at some of its speeds only. Drag is left out.
 
     Parameters
     ----------
@@ -48,6 +50,8 @@ def channel_shape(
         Of one load case, or of many with a leading axis.
     variance : (..., c) array
         Of the channels.
+    modulated : tuple of (..., c, n) and (j, n) array, optional
+        The `channel_spectra`, and `RotatingLoads.by_speed`; only with `thrust`.
     """
     third, fourth = _tension_cumulants(outputs, response)
     excitation, parts = response.excitation, []
@@ -61,6 +65,12 @@ def channel_shape(
     if thrust is not None:
         to_wind = transfer[..., len(excitation.heading), :]
         parts.append(thrust.of(excitation.omega, to_wind))
+    if modulated is not None:
+        # A Gaussian process whose variance V changes slowly has the fourth cumulant 3 var V.
+        (spectra, by_speed), m = modulated, len(excitation.heading)
+        of_waves = np.abs(transfer[..., :m, :]) ** 2 * excitation.wave_spectrum[..., None, :, :]
+        of_wind = (spectra - of_waves.sum(axis=-2)) * integration_weights(excitation.omega)
+        fourth = fourth + 3 * np.var(of_wind @ by_speed.T, axis=-1)
     for more in parts:
         third, fourth = third + more[0], fourth + more[1]
     alive = variance > 0

@@ -35,11 +35,14 @@ class RotatingLoads:
         None if `spectra` contains them.
     lines : (..., n, c) array
         The variances of the harmonics as PSDs, which the variation of the rotor speed widens.
+    by_speed : (j, n) array or None
+        Factors on the spectra due to wind at equally probable rotor speeds; None at a fixed one.
     """
 
     spectra: NDArray
     periodic: Harmonics | None
     lines: NDArray
+    by_speed: NDArray | None = None
 
 
 def rotating_loads(
@@ -78,6 +81,7 @@ def rotating_loads(
         np.maximum(spectra, 0.0),
         Harmonics(fundamental=speed, orders=every, amplitude=amplitude),
         lines,
+        turbine.wind_at_rotor_speeds(omega) if turbine.speed_std and turbine.turbulence else None,
     )
 
 

@@ -298,8 +298,10 @@ def statistics(
     by_rotation = np.zeros((len(rows), len(omega)))
     if rotating is not None:
         by_rotation = rows**2 @ rotating.spectra.mT
-    if counted and spectra is None:
+    by_speed = rotating.by_speed if rotating and rotor else None
+    if spectra is None and (counted or by_speed is not None):
         spectra = channel_spectra(extended, response)
+    modulated = None if by_speed is None else (spectra, by_speed)
     if spectra is None:
         moments = np.maximum(channel_moments(extended, response), 0.0)
         moments = moments + stress_moments(by_rotation, omega)
@@ -309,7 +311,7 @@ def statistics(
     if not counted:
         spectra = None
 
-    random = _random_statistics(extended, response, moments, duration, rotor)
+    random = _random_statistics(extended, response, moments, duration, rotor, modulated)
     channels = with_periodic(random.select(outputs.names), periodic)
     if spectra is not None:
         of_channels = spectra[..., : len(outputs.names), :]
@@ -338,10 +340,12 @@ def _random_statistics(
     moments: np.ndarray,
     duration: float,
     rotor: RotorSimulation | None,
+    modulated: tuple | None,
 ) -> Statistics:
     """Return the statistics of channels with moments (..., c, 4), without their periodic loads."""
     m0, _, m2, m4 = np.moveaxis(moments, -1, 0)
-    skewness, kurtosis = channel_shape(outputs, response, m0, rotor.cumulants if rotor else None)
+    thrust = rotor.cumulants if rotor else None
+    skewness, kurtosis = channel_shape(outputs, response, m0, thrust, modulated)
     # The response to a regular wave has one amplitude, not Rayleigh's distribution of them.
     harmonic = response.excitation.regular & (m2**2 > _ONE_FREQUENCY * m0 * m4)
     nonlinearity = np.where(harmonic, CONSTANT_AMPLITUDE, channel_nonlinearity(outputs, response))

@@ -518,6 +518,11 @@ class AeroelasticTurbine(LinearTurbine):
             blades, sums = np.split(blades, [tower.shape[1]], axis=1)
         return spectra, self.wind_rows(omega, blades, sums, tower, np.eye(len(spectra))[0])
 
+    @cached_by_grid
+    def wind_at_rotor_speeds(self, omega: NDArray) -> NDArray:
+        """See `TurbulentLoads.at_rotor_speeds`."""
+        return self._turbulent.at_rotor_speeds(omega)
+
     def wind_rows(
         self,
         omega: NDArray,

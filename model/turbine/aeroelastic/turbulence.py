@@ -17,6 +17,8 @@ P. S. Veers, Three-dimensional wind simulation, SAND88-0152, 1988.
 
 from __future__ import annotations
 
+from copy import copy
+
 import numpy as np
 import scipy
 from numpy.typing import NDArray
@@ -38,6 +40,8 @@ _INCOHERENT = 6.0  # coherence rate times grid spacing at which the nodes are in
 _RANK_TOLERANCE = 2e-3  # of the standard deviation of a load
 _NEGLECTED = 2e-3  # of the spectrum of any load, after the last input
 _LAG_SHARE = 0.02  # of the spectrum of a load that one sum of `Lag` causes at most
+_LEVELS = scipy.special.ndtri(np.linspace(0.025, 0.975, 20))  # standard normal
+_SWEPT = 0.3  # share of σ of the rotor speed that passes before a resonance has built up
 _CELLS = np.sinh(np.linspace(-9, 9, 181))  # of the distance from a harmonic; 10 % wide far from it
 
 
@@ -130,6 +134,20 @@ class TurbulentLoads:
         out.real = _single(above + below) @ real
         out.imag = _single(above - below) @ imag
         return out.reshape(len(omega), *table.shape[-2:])
+
+    def at_rotor_speeds(self, omega: NDArray) -> NDArray:
+        """Return the spectra (j, n) at j equally probable rotor speeds, over their mean.
+
+        All are taken as that of the first input. Both the frequencies of its harmonics and the
+        force per unit of the wind are proportional to the speed.
+        """
+        steady = copy(self)
+        steady.speed_std = _SWEPT * self.speed_std
+        first = steady.cross_spectra(omega, self.rows[:1])[:, 0].real @ self.rows[0]
+        ratio = np.exp(_LEVELS * np.sqrt(1 - _SWEPT**2) * self.speed_std / self.speed)[:, None]
+        spectra = np.interp(omega / ratio, omega, np.maximum(first, 1e-300)) * ratio
+        # The controller follows slower wind, and its simulation has the effect of that.
+        return np.where(omega > self.speed, spectra / spectra.mean(axis=0), 1.0)
 
     def _densities(self, offset: NDArray) -> NDArray:
         """Return the spectra (3, r, n) of the components, shared between the tabulated rates."""

@@ -132,6 +132,10 @@ class LinearTurbine(ABC):
         """Return the rows (n, q + c, 4) that `wind_loads` lacks, at omega [rad/s]."""
         return np.zeros((len(omega), *self.wind_loads.shape), complex)
 
+    def wind_at_rotor_speeds(self, omega: NDArray) -> NDArray:
+        """Return factors (j, n) on the spectra of the wind at j equally probable rotor speeds."""
+        return np.ones((1, len(omega)))
+
     @property
     def by_pitch(self) -> NDArray:
         """Rows (q + c,) per radian of blade pitch, if the matrices have that among `controls`."""
