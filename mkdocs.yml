@@ -120,6 +120,7 @@ nav:
       - Inside the FMU: theory/fmu_model.md
   - Validation:
       - Scorecard: validation/validation.md
+      - Physics and statistics: validation/simulation.md
       - One input at a time: validation/differential.md
       - Hydrodynamics and mooring: validation/validation_examples.md
       - Turbine and controller: validation/turbine_validation.md

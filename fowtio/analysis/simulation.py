@@ -16,6 +16,7 @@ from fowtio.analysis.analyse import with_rotor
 from fowtio.analysis.load_case import case_label
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
+from fowtio.progress import log
 from model import fourier
 from model.dynamics.dofs import reindex
 from model.dynamics.force import Force
@@ -31,6 +32,8 @@ from model.loads.channels import (
     channel_transfer,
     join_outputs,
 )
+from model.loads.resultants import COMPONENTS
+from model.loads.statistics import Statistics
 from model.mooring.line_force import DynamicMooring
 from model.system.response import system_forces
 from model.timeseries.large_motion import LargeRotations, StalledBlades
@@ -48,6 +51,7 @@ from model.turbine.structure.kinematics import ROOT_CHANNELS
 SHORTEST_PERIOD = 200.0  # s at full scale; shorter records do not resolve the wave spectrum
 _TRANSITION = 100.0  # s at full scale, from the end of given waves to their beginning
 _LONGEST_STEP = 0.5  # s at full scale, that resolves the response to waves
+_EXTREMES_STEP = 0.05  # s at full scale; it misses a peak of the first tower mode by 0.3 %
 _LARGE_ROTATION = 0.03  # rad; above this σ, the residual of the rotations is iterated
 _GOLDEN = (5**0.5 - 1) / 2  # its multiples cover the unit interval evenly
 # These forces stand for statistics of the nonlinear ones, or the record has its own.
@@ -278,3 +282,18 @@ def _channels(
     amplitudes[0] = 2 * about.mean + about.position @ (solved.motion[0] - 2 * response.offset)
     added = np.transpose(list(solved.channels.values()))
     return amplitudes + reindex(added, tuple(solved.channels), outputs.names)
+
+
+def simulated_statistics(result: LoadCaseResult, count: int) -> Statistics:
+    """Return `all_statistics` with the mean extremes of records of its reference period."""
+    linear, step = result.all_statistics, _EXTREMES_STEP * result.model.time_scale
+    ranges = []
+    for seed in range(1, count + 1):
+        log.info(f"simulating record {seed} of {count} of {result.case.name}")
+        given = Realisation(count=round(linear.duration / step), step=step, seed=seed)
+        series = simulate_channels(result, given)
+        for name in linear.cross_moments:
+            series[name] = np.hypot(*(series.get(part, 0.0) for part in COMPONENTS[name]))
+        ranges.append([(series[name].min(), series[name].max()) for name in linear.names])
+    lowest, highest = np.mean(ranges, axis=0).T
+    return replace(linear, extreme=highest - linear.mean, extreme_below=linear.mean - lowest)

@@ -175,6 +175,9 @@ def loads(
     broken_lines: Annotated[
         str, option("load cases to repeat without each line: none, governing or all")
     ] = "none",
+    simulate: Annotated[
+        int, option("nonlinear records of each load case that governs an extreme")
+    ] = 0,
     uls_factors: Annotated[
         tuple[float, float], option("factors on mean and dynamic tension, intact")
     ] = (1.3, 1.75),
@@ -239,6 +242,7 @@ def loads(
         capacity_factor=capacity_factor,
         rope_factor=rope_factor,
         broken_lines=broken_lines,
+        simulations=simulate,
     )
     model, place = build(load(case)), None if site is None else load_site(site)
     states = read_cases(

@@ -20,6 +20,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings
+from fowtio.analysis.simulation import simulated_statistics
 from fowtio.atomic import inside
 from fowtio.cache import input_key
 from fowtio.errors import FowtioError
@@ -71,6 +72,7 @@ class Row:
     alerts: tuple[Alert, ...] = ()
     failure: str = ""
     gains: Gains | None = None
+    simulated: Statistics | None = None
 
 
 class _Kept(NamedTuple):
@@ -78,6 +80,7 @@ class _Kept(NamedTuple):
 
     ropes: Sequence[int] | None
     gains: bool
+    simulations: int
 
 
 def solve_rows(
@@ -88,10 +91,12 @@ def solve_rows(
     work: Work | None = None,
     *,
     with_gains: bool = False,
+    simulations: int = 0,
 ) -> list[Row]:
     """Return a row for every load case, solved `within_turbine_data`; see `load_table`.
 
     The `Gains` of a row take about 0.3 MB, twenty times as much as the rest.
+    With a number of `simulations`, the extremes include those of `simulated_statistics`.
 
     Raises
     ------
@@ -99,7 +104,7 @@ def solve_rows(
         An error concerns the model as a whole.
     """
     work, cases = work or Work(), within_turbine_data(model, cases)[0]
-    indices, files, kept = list(_pieces(cases)), None, _Kept(ropes, with_gains)
+    indices, files, kept = list(_pieces(cases)), None, _Kept(ropes, with_gains, simulations)
     pieces = [
         ([[cases[k] for k in group] for group in piece], piece is indices[0]) for piece in indices
     ]
@@ -182,9 +187,18 @@ def _solve_point(
 
 def _rows(assembly: OperatingPoints, kept: _Kept) -> Iterator[tuple[LoadCase, Row]]:
     for item in iter_results(assembly):
+        simulated = None
+        if kept.simulations:
+            try:
+                simulated = simulated_statistics(item, kept.simulations)
+            except FowtioError as error:
+                yield item.case, Row(failure=str(error))
+                continue
+            item = replace(item, all_statistics=item.all_statistics.covering([simulated]))
         moored = kept.ropes is not None and assembly.model.mooring is not None
         moorings = mooring_loads(item, kept.ropes or ()) if moored else None
-        row = Row(item.all_statistics, moorings, loads_alerts(assembly.model, [item]))
+        alerts = loads_alerts(assembly.model, [item])
+        row = Row(item.all_statistics, moorings, alerts, simulated=simulated)
         yield item.case, replace(row, gains=gains(item)) if kept.gains else row
 
 

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-import fatpack
 import numpy as np
+
+from model.turbine.control.cycles import record_damage
 
 
 def rainflow_del(series: Sequence[np.ndarray], step: float, exponent) -> np.ndarray:
     """Return the DELs (..., c) at 1 Hz of channels in several records.
+
+    Each record is counted as if it repeated, so that its largest range is a whole cycle.
 
     Parameters
     ----------
@@ -17,13 +20,13 @@ def rainflow_del(series: Sequence[np.ndarray], step: float, exponent) -> np.ndar
     step : float
         [s]
     exponent : float or (..., c) array
-        Wöhler exponents; one count serves all of a channel.
+        Wöhler exponents.
     """
     seconds = step * sum(len(y) for y in series)
     exponents = exponent + np.zeros(series[0].shape[1])
     out = np.zeros_like(exponents)
     for y in series:
-        for k in np.flatnonzero(np.ptp(y, axis=0) > 0):
-            ranges = fatpack.find_rainflow_ranges(y[:, k], k=256)
-            out[..., k] += (ranges ** exponents[..., k, None]).sum(axis=-1) / seconds
+        channels = np.array(y.T[:, None], dtype=float, order="C")
+        for index, m in np.ndenumerate(exponents):
+            out[index] += record_damage(channels[index[-1]], float(m))[0] / seconds
     return out ** (1 / exponents)

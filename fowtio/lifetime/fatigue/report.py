@@ -25,6 +25,8 @@ from fowtio.results.inputs import input_files
 from fowtio.results.tables import assumptions, settings_table
 from model.loads.resultants import BASE_MOMENT
 
+_MAIN = (BASE_MOMENT, *ROTOR_LOADS)
+_SUMMARY = {"Design loads": "Main loads", "Simulated extremes": "Simulated extremes"}
 _LIMITS = (
     "Every load case is stationary. Gusts, faults, start-up and shutdown are not included.",
     "The damage adds up linearly (Palmgren-Miner). Cycles due to the change of the mean load from"
@@ -42,8 +44,6 @@ def fatigue_document(study: FatigueStudy) -> Document:
     assumed = [*_assumptions(study), *study.notes]
     sheets = _tables(study, assumed)
     notes = [*notes_of(study.alerts), *study.notes]
-    design = sheets["Design loads"]
-    main = tuple(row for row in design.rows if row[0] in (BASE_MOMENT, *ROTOR_LOADS))
     count = f"{len(study.loads.cases)} load cases"
     if study.interpolation is not None:
         count += f" solved of {study.interpolation.rows}"
@@ -65,7 +65,13 @@ def fatigue_document(study: FatigueStudy) -> Document:
         summary=[
             f"{study.verdict.title} {study.verdict.reason}",
             verdict_table(study.criteria.values(), lambda governing: governing.name),
-            replace(design, title="Main loads", rows=main, note=""),
+            *(
+                replace(
+                    table, title=title, rows=tuple(r for r in table.rows if r[0] in _MAIN), note=""
+                )
+                for name, title in _SUMMARY.items()
+                if (table := sheets.get(name))
+            ),
         ],
         details=[
             *(
@@ -112,6 +118,7 @@ def _sections(sheets: dict[str, Table], notes: Sequence[str]) -> list[Section]:
     return [
         Section("Failed load cases", [sheets.get("Failed load cases")]),
         Section("Design loads", [sheets["Design loads"], sheets.get("Long-term extremes")]),
+        Section("Simulated extremes", [sheets.get("Simulated extremes")]),
         Section("Fatigue", [Figures(["design", "hindcast_damage", "damage_around"])]),
         Section("Moorings", [*lines, sheets.get("Broken line")]),
         Section("Basis", [Bullets("Settings", basis), Bullets("Assumptions", notes)]),
@@ -148,6 +155,10 @@ def _data(study: FatigueStudy, notes: Sequence[str]) -> dict:
         "total_hours": total_hours(study.loads.all_cases),
         "turbulence": turbulence_summary(study.loads.cases),
         "design": {name: _design(study.design, k) for k, name in enumerate(study.design.channels)},
+        "simulated": {
+            name: {"linear": e.linear, "nonlinear": e.nonlinear, "load_case": e.case.name}
+            for name, e in study.simulated.items()
+        },
         "tower": _tower(study),
         "notes": notes,
         "units": _UNITS,
@@ -179,6 +190,7 @@ _UNITS = {
     "return_period": "years",
     "ultimate": "that of each channel",
     "design": "that of each channel",
+    "simulated": "that of each channel",
     "hindcast": "that of each channel; classes as in their quantities",
 }
 
@@ -262,6 +274,8 @@ def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
     }
     if any(study.design.design_cases):
         sheets["Extremes"] = tables.extremes_table(study.design)
+    if study.simulated:
+        sheets["Simulated extremes"] = tables.simulated_table(study)
     sheets["Basis"] = tables.basis_table(study)
     if study.strengths:
         sheets["Mooring lines"] = tables.line_table(study)

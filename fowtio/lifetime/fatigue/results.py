@@ -18,6 +18,7 @@ from fowtio.analysis.operating_point import OperatingPoint, operating_points
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import basis_alerts, listed_cases, no_verdict, total_hours
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
+from fowtio.lifetime.fatigue.simulated import SimulatedExtreme
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.hindcast.results import HindcastLoads
 from fowtio.lifetime.interpolation.results import Interpolation
@@ -63,6 +64,9 @@ class FatigueSettings(MooringSettings):
     tolerance : float
         Bound of the relative error of the lifetime DELs of a hindcast or a long table, whose rows
         are interpolated; 0 solves every row.
+    simulations : int
+        Number of nonlinear records of each load case that governs an extreme. The design extreme is
+        then the larger of the linear one and their mean.
     mooring, mooring_diameter : str, float or None
         Component and nominal diameter [m] of all lines; None: assumed from the mooring file.
     line_strength : tuple of LineSpecification
@@ -90,11 +94,14 @@ class FatigueSettings(MooringSettings):
     points: int = 36
     method: str = RAINFLOW
     tolerance: float = 0.01
+    simulations: int = 0
 
     def __post_init__(self) -> None:
         super().__post_init__()
         if not 0 <= self.tolerance < 1:
             raise ModelError(f"the tolerance is {100 * self.tolerance:g} %, expected 0 to 100 %")
+        if self.simulations < 0:
+            raise ModelError(f"the number of simulations is {self.simulations}, expected 0 or more")
         positive = "years", "design_factor", "concentration"
         for name in positive:
             value = getattr(self, name)
@@ -163,6 +170,8 @@ class LifetimeLoads:
         Of a record.
     interpolation : Interpolation, or None
         None if all rows were solved. Otherwise the hours in `loads` stand for all rows.
+    simulated : dict of str to SimulatedExtreme
+        By channel; empty without `FatigueSettings.simulations`.
     site_alerts : tuple of Alert
         How the site and the load cases differ from what the model and settings cover.
     """
@@ -180,6 +189,7 @@ class LifetimeLoads:
     lines: tuple[LineFatigue, ...]
     moorings: MooringChecks | None
     ultimate: UltimateLoads | None
+    simulated: dict[str, SimulatedExtreme]
     hindcast: HindcastLoads | None = None
     interpolation: Interpolation | None = None
     site_alerts: tuple[Alert, ...] = ()

@@ -18,6 +18,7 @@ from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
 from fowtio.lifetime.fatigue.results import FatigueSettings, LifetimeLoads, LineFatigue
+from fowtio.lifetime.fatigue.simulated import SimulatedExtreme, with_simulations
 from fowtio.lifetime.fatigue.ultimate import ultimate_loads
 from fowtio.lifetime.fatigue.verdicts import (
     Criterion,
@@ -171,6 +172,15 @@ def fatigue_study(
         loads, interpolation, found = _analyse(sampler, site, cases, return_period)
     found += interpolation.alerts if interpolation else ()
     found += within_turbine_data(model, loads.all_cases)[1]
+    design = partial(
+        design_loads,
+        return_period=return_period,
+        from_site=site is not None,
+        mooring_factors=settings.uls_factors,
+    )
+    simulated: dict[str, SimulatedExtreme] = {}
+    if settings.simulations:
+        loads, simulated = with_simulations(loads, design(loads), settings.simulations, ropes, work)
     log.info("damage")
     section, curve, factor, angles, tower = tower_fatigue(loads, settings)
     notes = merged_notes(loads.alerts)
@@ -185,9 +195,8 @@ def fatigue_study(
         site=site,
         settings=settings,
         loads=loads,
-        design=design_loads(
-            loads, return_period, from_site=site is not None, mooring_factors=settings.uls_factors
-        ),
+        design=design(loads),
+        simulated=simulated,
         section=section,
         curve=curve,
         factor=factor,

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 
 import numpy as np
 
-from fowtio.alerts import Alert
+from fowtio.alerts import Alert, counted
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
@@ -197,6 +197,26 @@ def design_table(design: DesignLoads) -> Table:
         )
     rows = [k for k, unit in enumerate(design.units) if design.design_cases or unit in LOAD_UNITS]
     return table_of("design", "Design loads", rows, cells, note)
+
+
+def simulated_table(study: LifetimeLoads) -> Table:
+    """Return the linear and the nonlinear extreme of every channel in its governing load case."""
+    found = study.simulated
+    factor = {name: display_unit(extreme.unit)[1] for name, extreme in found.items()}
+    cells: dict[str, Callable[[str], object]] = {
+        "Channel": str,
+        "Unit": lambda name: display_unit(found[name].unit)[0],
+        "Linear": lambda name: factor[name] * found[name].linear,
+        "Nonlinear": lambda name: factor[name] * found[name].nonlinear,
+        "Change [%:+.0f]": lambda name: 100 * (found[name].nonlinear / found[name].linear - 1),
+        "Load case": lambda name: found[name].case.name,
+    }
+    note = (
+        "Without safety factors. The nonlinear extreme is the mean of"
+        f" {counted(study.settings.simulations, 'record')}; that of one record scatters by about"
+        " 8 % of its distance from the mean. Design loads and verdict take the larger value."
+    )
+    return table_of("simulated", "Simulated extremes", found, cells, note)
 
 
 def extremes_table(design: DesignLoads) -> Table:

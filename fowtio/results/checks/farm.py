@@ -12,7 +12,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.results.checks import loads_alerts, model_alerts, note
 from fowtio.results.checks.inputs import entry_alerts
 from fowtio.results.checks.registry import run_checks
-from fowtio.results.checks.results import SLACK_REMEDY, slack_lines
+from fowtio.results.checks.results import slack_lines
 from model.dynamics.settings import Settings
 
 _OF_MOORINGS = ("anchors", "mooring_depth", "constants", "fairleads", "line_properties")
@@ -46,7 +46,7 @@ def farm_loads_alerts(farm: Farm, loads: Sequence[FarmCaseResult]) -> list[Alert
             severity=WARNING,
             code="slack_line",
             message=f"Shared moorings: {text}",
-            remedy=SLACK_REMEDY,
+            remedy="Slack lines cause snap loads. Simulate the farm in the time domain.",
             states=(item.case.name,),
         )
         for item in loads

@@ -31,7 +31,7 @@ DAMPING_MARGIN = 0.003
 """Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
 pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better.
 """
-SLACK_REMEDY = "Slack lines cause snap loads. Simulate the load case in the time domain."
+_SIMULATE = "Check the extremes with fowtio simulate, or fowtio loads --simulate 6."
 _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
 _STIFFENING_EFFECT = 0.035  # per unit of that ratio above 1, scaled from 7 % at a ratio of 3
 _CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to drag surely reaches
@@ -174,12 +174,7 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-@check(
-    "loads",
-    "large_motion",
-    WARNING,
-    "The model is linear. Simulate this load case in the time domain.",
-)
+@check("loads", "large_motion", WARNING, f"The model is linear. {_SIMULATE}")
 def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Beyond 15° the restoring moment of usual hulls is nonlinear; beyond 60° they capsize."""
     largest, case_name = item.largest, item.case.name
@@ -222,7 +217,7 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         yield f"The keel, {keel:.1f} m deep, leaves the water in {case_name!r}."
 
 
-@check("loads", "slack_line", WARNING, SLACK_REMEDY)
+@check("loads", "slack_line", WARNING, f"Slack lines cause snap loads. {_SIMULATE}")
 def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if model.mooring is not None:
         yield from slack_lines(item.statistics, model.mooring.line_names, item.case.name)
@@ -244,9 +239,7 @@ def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Ite
         )
 
 
-@check(
-    "loads", "stiffening", WARNING, "Simulate the load case in the time domain (fowtio openfast)."
-)
+@check("loads", "stiffening", WARNING, _SIMULATE)
 def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A linear model gives the floater one natural period, whatever its offset.
 

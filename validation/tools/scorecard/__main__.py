@@ -16,10 +16,15 @@ from fowtio.report.document import Bullets, Document
 from fowtio.report.folder import write_document
 from fowtio.report.terminal import print_document, progress_line
 from validation.tools.scorecard.draw import FLOATERS, study_text
-from validation.tools.scorecard.paired import make_record, paired_cases, score_record
-from validation.tools.scorecard.report import BASELINE, FOLDER, publish, scorecard_document
+from validation.tools.scorecard.paired import make_record, paired_cases, score_hours, score_record
+from validation.tools.scorecard.report import (
+    BASELINE,
+    FOLDER,
+    generated_pages,
+    publish,
+    scorecard_document,
+)
 from validation.tools.scorecard.score import (
-    HOLDS,
     STUDY,
     all_scores,
     changes,
@@ -29,10 +34,13 @@ from validation.tools.scorecard.score import (
     write_scores,
 )
 from validation.tools.scorecard.simulate import complete_reference
+from validation.tools.scorecard.tables import case_summary, simulation_headline
 
 app = typer.Typer(help=__doc__, no_args_is_help=True, add_completion=False, rich_markup_mode=None)
 STUDIES = Annotated[Path, typer.Argument(help="folder of study files, or of their folders")]
 OUT = Annotated[Path | None, typer.Option("-o", "--out", help="output folder; default: in results")]
+ONLY = Annotated[str, typer.Argument(help="part of the names of the load cases")]
+ACCEPT = Annotated[bool, typer.Option("--accept", help="publish the scores of all load cases")]
 
 
 @app.command()
@@ -93,28 +101,50 @@ def references(
 
 @app.command()
 def paired(
-    only: Annotated[str, typer.Argument(help="part of the names of the records")] = "",
+    only: ONLY = "",
     out: OUT = None,
     remake: Annotated[bool, typer.Option("--remake", help="run OpenFAST again")] = False,
+    accept: ACCEPT = False,
 ) -> None:
     """Compare fowtio simulate with OpenFAST in the same waves and wind."""
     out, program, scores = output_folder(out, "paired"), find_program(None), {}
-
-    def show(name: str, table: pd.DataFrame) -> None:
-        std, equivalent = table[["std_error", "del_error"]].abs().median()
-        held = (table["verdict"] == HOLDS).sum()
-        print(f"{name:20}{held:5} of {len(table):3}{std:8.1f}{equivalent:8.1f}", flush=True)
-
-    print(f"{'record':20}{'channels':>12}{'σ [%]':>8}{'DEL [%]':>8}")
     for name, study, case in paired_cases(out, only):
+        print(name, flush=True)
         if remake:
             make_record(name, study, case, out, program)
         scores[name] = score_record(name, study, case, out, program)
-        show(name, scores[name])
-    table = pd.concat(scores, names=["record"])
-    show("all", table)
-    show("in operation", table[~table.index.get_level_values("record").str.endswith("storm")])
-    write_file(out / "paired.csv", table.to_csv(float_format="%.5g"))
+    _report("paired", scores, out, accept=accept and not only)
+
+
+@app.command()
+def statistics(
+    only: ONLY = "",
+    out: OUT = None,
+    hours: Annotated[int, typer.Option(min=1, help="simulated for each load case")] = 4,
+    accept: ACCEPT = False,
+) -> None:
+    """Compare fowtio run with hours of fowtio simulate."""
+    out, scores = output_folder(out, "statistics"), {}
+    for name, study, case in paired_cases(out, only):
+        print(name, flush=True)
+        try:
+            scores[name] = score_hours(study, case, hours)
+        except ModelError as error:
+            print(f"  left out: {error}", flush=True)
+    _report("statistics", scores, out, accept=accept and not only)
+
+
+def _report(part: str, scores: dict[str, pd.DataFrame], out: Path, *, accept: bool) -> None:
+    """Print and write the scores of a part, and publish accepted ones."""
+    if not scores:
+        raise ModelError("no load case was scored; expected a part of a name such as spar_5mw_low")
+    table = pd.concat(scores, names=["case"])
+    write_scores(table, out / f"{part}.csv")
+    print_document(Document(summary=[simulation_headline(table), case_summary(table)]))
+    if accept:
+        write_scores(table, FOLDER / f"{part}.csv")
+        for name, text in generated_pages(Path()).items():
+            write_file(Path(name), text)
 
 
 @app.command()

@@ -1,7 +1,8 @@
-"""The physics of the model: `simulate` against OpenFAST in the same waves and wind.
+"""The two parts of the error of `run`: that of the physics, and that of the statistics.
 
-Each load case of the scorecard has one periodic record. Its wind field is remade from the stored
-input of TurbSim, and the model follows the azimuth of its rotor.
+The first is `simulate` against OpenFAST in the same waves and wind. Each load case of the scorecard
+has one periodic record. Its wind field is remade from the stored input of TurbSim, and the model
+follows the azimuth of its rotor. The second is `run` against hours of `simulate`.
 """
 
 from __future__ import annotations
@@ -25,14 +26,16 @@ from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.series.read import read_timeseries
 from fowtio.openfast.input_files import WIND, WIND_FIELD
 from fowtio.openfast.runs import record, run_all, run_program, write_runs
+from fowtio.results.simulation import simulated_series
 from fowtio.study.study_file import Study
-from validation.tools.scorecard.references import pooled_statistics, reduce_record
+from validation.tools.scorecard.references import join_seeds, pooled_statistics, reduce_record
 from validation.tools.scorecard.report import FOLDER
-from validation.tools.scorecard.score import STUDY, score_channels
-from validation.tools.scorecard.simulate import reference_plan
+from validation.tools.scorecard.score import STUDY, predicted, score_channels
+from validation.tools.scorecard.simulate import OUTPUT_STEP, reference_plan
 
 RECORDS = FOLDER / "paired"
 PERIOD = 600.0  # s
+HOUR = 3600.0  # s
 _SEED = 50  # after those of the statistical references
 # tau1_const [s]: 45 s for the 22 MW rotor, and otherwise in proportion to the radius
 _INFLOW_TIMES = {"nrel5mw": 20, "dtu10mw": 28, "iea15mw": 38, "iea22mw": 45}
@@ -103,3 +106,12 @@ def score_record(
     reference = pooled_statistics(recorded, PERIOD)
     reference[reference.filter(like="_interval").columns] = 0.0
     return score_channels(model, reference)
+
+
+def score_hours(study: Study, case: LoadCase, hours: int) -> pd.DataFrame:
+    """Return the `score_channels` of `run` against records of one hour from `simulate`."""
+    result, records = fowtio.analyse(fowtio.build(study), [case])[0], []
+    for seed in range(1, hours + 1):
+        series = simulated_series(result, HOUR, OUTPUT_STEP, seed)
+        records.append(reduce_record(replace(series, source=f"seed{seed}"), case, -OUTPUT_STEP))
+    return score_channels(predicted(result), pooled_statistics(join_seeds(records), HOUR))

@@ -17,6 +17,7 @@ from validation.tools.scorecard.score import CaseScore, all_scores, read_scores,
 FOLDER = Path("validation/scorecard")
 BASELINE, PUBLIC_BASELINE = FOLDER / "baseline.csv", FOLDER / "public_decks.csv"
 _PAGE = "docs/validation/validation.md"
+_PARTS = "docs/validation/simulation.md"
 _LIMITS = (
     "The model predicts each load case from the deck, at default settings. It takes nothing from "
     "the OpenFAST records.",
@@ -69,9 +70,12 @@ def publish(root: Path, report: Path, cases: Sequence[CaseScore]) -> None:
 
 
 def generated_pages(root: Path) -> dict[str, str]:
-    """Return README and the validation page of a clone with the figures of its baselines."""
+    """Return README and the validation pages of a clone with the figures of its baselines."""
     scores, public = (read_scores(root / name) for name in (BASELINE, PUBLIC_BASELINE))
-    paragraphs = (f"{tables.CRITERION} {tables.headline(scores)}", tables.best_and_worst(scores))
+    paragraphs = (
+        f"{tables.CRITERION} {tables.headline(scores)}",
+        f"{tables.best_and_worst(scores)} {tables.acceleration_error(scores)}",
+    )
     statement = "\n\n".join(textwrap.fill(text, 120) for text in paragraphs)
     blocks = [
         ("README.md", "accuracy", tables.one_line(scores)),
@@ -81,7 +85,12 @@ def generated_pages(root: Path) -> dict[str, str]:
         (_PAGE, "gross", markdown(tables.gross_summary(scores))),
         (_PAGE, "public", f"{tables.headline(public)}\n\n{markdown(tables.case_summary(public))}"),
     ]
-    pages = {name: (root / name).read_text(encoding="utf-8") for name in ("README.md", _PAGE)}
+    for part in ("paired", "statistics"):
+        table = read_scores(root / FOLDER / f"{part}.csv")
+        text = f"{tables.simulation_headline(table)} {tables.acceleration_error(table)}"
+        summaries = map(markdown, (tables.case_summary(table), tables.channel_summary(table)))
+        blocks.append((_PARTS, part, "\n\n".join([text, *summaries])))
+    pages = {name: (root / name).read_text(encoding="utf-8") for name, _, _ in blocks}
     for page, name, content in blocks:
         pages[page] = replace_block(pages[page], name, content)
     return pages

@@ -83,7 +83,7 @@ def score_study(name: str, study: Study) -> list[CaseScore]:
             alerts=tuple(text for cases, text, _ in alerts if not cases or case.name in cases),
             codes=tuple(code for cases, _, code in alerts if not cases or case.name in cases),
             channels=score_channels(
-                _predicted(solved.get(case.name)),
+                predicted(solved.get(case.name)),
                 pooled_statistics(reference, study.settings.duration),
             ),
         )
@@ -179,7 +179,8 @@ def changes(baseline: pd.DataFrame, scores: pd.DataFrame) -> list[str]:
     ]
 
 
-def _predicted(loads: LoadCaseResult | None) -> pd.DataFrame:
+def predicted(loads: LoadCaseResult | None) -> pd.DataFrame:
+    """Return the `STATISTICS` of a result by channel."""
     if loads is None:
         return pd.DataFrame(columns=list(STATISTICS), dtype=float)
     s = loads.statistics

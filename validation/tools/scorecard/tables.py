@@ -41,6 +41,32 @@ def headline(scores: pd.DataFrame) -> str:
     )
 
 
+def simulation_headline(scores: pd.DataFrame) -> str:
+    """Return the totals of scores of or against `simulate` as sentences."""
+    held = scores["verdict"] == HOLDS
+    operating = ~scores.index.get_level_values("case").str.endswith("storm")
+    std, equivalent = scores.loc[operating, ["std_error", "del_error"]].abs().median()
+    return (
+        f"In {counted(len(scores.index.unique('case')), 'load case')}, {held.sum()} of {len(held)}"
+        f" channels ({100 * held.mean():.1f} %) hold. In operation, the median error is"
+        f" {std:.1f} % for σ and {equivalent:.1f} % for the DEL."
+    )
+
+
+def acceleration_error(scores: pd.DataFrame) -> str:
+    """Return the median error of the peak of the largest nacelle acceleration of each load case."""
+    rows = scores.filter(like="NcIMUTA", axis=0)
+    rows = rows[~rows.index.get_level_values("case").str.contains("_files")]
+    model, reference = (
+        rows[[f"maximum_{side}", f"minimum_{side}"]].abs().max(axis=1)
+        for side in ("fowtio", "openfast")
+    )
+    errors = (model / reference - 1)[reference.groupby("case").idxmax()]
+    return (
+        f"The median error of the largest nacelle acceleration is {100 * errors.median():+.1f} %."
+    )
+
+
 def one_line(scores: pd.DataFrame) -> str:
     """Return the README's sentence on accuracy."""
     held = (scores["verdict"] == HOLDS).mean()

@@ -1,0 +1,74 @@
+"""Nonlinear simulations of the load cases that govern the design extremes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.load_case import LoadCase
+from fowtio.errors import ModelError
+from fowtio.lifetime.fatigue.design_loads import DesignLoads
+from fowtio.lifetime.load_cases import EXTRAPOLATED
+from fowtio.lifetime.load_table import LoadTable
+from fowtio.lifetime.streaming import Work, solve_rows
+from model.turbine.structure.kinematics import ROOT_CHANNELS
+
+
+class SimulatedExtreme(NamedTuple):
+    """The extreme of a channel in the load case that governs it, in SI units without factors."""
+
+    unit: str
+    case: LoadCase
+    linear: float
+    nonlinear: float
+
+
+def with_simulations(
+    loads: LoadTable, design: DesignLoads, count: int, ropes: Sequence[int], work: Work | None
+) -> tuple[LoadTable, dict[str, SimulatedExtreme]]:
+    """Simulate each load case that governs an extreme in a number of records.
+
+    Returns the table with the larger of the linear and the simulated extremes, and both by channel.
+
+    Raises
+    ------
+    ModelError
+        No load case has a safety factor.
+    """
+    if not design.design_cases:
+        raise ModelError("--simulate needs a load case with Safety above 0")
+    governing = {
+        name: design.cases[row][k]
+        for k, (name, row) in enumerate(zip(design.channels, design.governing, strict=True))
+        if not (design.design_cases[row] == EXTRAPOLATED and name in ROOT_CHANNELS)
+        and design.extreme[row, k]
+    }
+    cases = list(dict.fromkeys(governing.values()))
+    rows = solve_rows(loads.model, cases, loads.settings, ropes, work, simulations=count)
+    linear, moorings, alerts, extremes = loads.statistics, list(loads.moorings), loads.alerts, {}
+    above, below = linear.extreme.copy(), linear.extreme_below.copy()
+    for case, row in zip(cases, rows, strict=True):
+        if row.statistics is None or row.simulated is None:
+            alert = Alert(
+                severity=WARNING,
+                code="failed_simulation",
+                message=f"The extremes stay linear, because {row.failure}.",
+                remedy="Simulate the load case with fowtio openfast.",
+                states=(case.name,),
+            )
+            alerts += (alert,)
+            continue
+        index, larger = loads.cases.index(case), row.statistics.select(linear.names)
+        above[index], below[index] = larger.extreme, larger.extreme_below
+        if row.moorings:
+            moorings[index] = row.moorings
+        nonlinear = row.simulated.select(linear.names)
+        for k, name in enumerate(linear.names):
+            if governing.get(name) is case:
+                value = linear.largest[index, k]
+                side = nonlinear.maximum if value > 0 else nonlinear.minimum
+                extremes[name] = SimulatedExtreme(linear.units[k], case, value, side[k])
+    statistics = replace(linear, extreme=above, extreme_below=below)
+    return replace(loads, statistics=statistics, moorings=tuple(moorings), alerts=alerts), extremes
