@@ -25,8 +25,7 @@ from fowtio.results.inputs import input_files
 from fowtio.results.tables import assumptions, settings_table
 from model.loads.resultants import BASE_MOMENT
 
-_MAIN = (BASE_MOMENT, *ROTOR_LOADS)
-_SUMMARY = {"Design loads": "Main loads", "Simulated extremes": "Simulated extremes"}
+_SUMMARY = (("Design loads", "Main loads"), ("Simulated extremes", "Simulated extremes"))
 _LIMITS = (
     "Every load case is stationary. Gusts, faults, start-up and shutdown are not included.",
     "The damage adds up linearly (Palmgren-Miner). Cycles due to the change of the mean load from"
@@ -65,13 +64,7 @@ def fatigue_document(study: FatigueStudy) -> Document:
         summary=[
             f"{study.verdict.title} {study.verdict.reason}",
             verdict_table(study.criteria.values(), lambda governing: governing.name),
-            *(
-                replace(
-                    table, title=title, rows=tuple(r for r in table.rows if r[0] in _MAIN), note=""
-                )
-                for name, title in _SUMMARY.items()
-                if (table := sheets.get(name))
-            ),
+            *(_main_rows(sheets[name], title) for name, title in _SUMMARY if name in sheets),
         ],
         details=[
             *(
@@ -88,6 +81,11 @@ def fatigue_document(study: FatigueStudy) -> Document:
         passed=not has_errors(study.alerts),
         omits_errors=False,
     )
+
+
+def _main_rows(table: Table, title: str) -> Table:
+    rows = tuple(row for row in table.rows if row[0] in (BASE_MOMENT, *ROTOR_LOADS))
+    return replace(table, title=title, rows=rows, note="")
 
 
 def _input_files(study: FatigueStudy) -> list[Path]:

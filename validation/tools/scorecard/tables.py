@@ -61,10 +61,8 @@ def acceleration_error(scores: pd.DataFrame) -> str:
         rows[[f"maximum_{side}", f"minimum_{side}"]].abs().max(axis=1)
         for side in ("fowtio", "openfast")
     )
-    errors = (model / reference - 1)[reference.groupby("case").idxmax()]
-    return (
-        f"The median error of the largest nacelle acceleration is {100 * errors.median():+.1f} %."
-    )
+    error = 100 * (model / reference - 1)[reference.groupby("case").idxmax()].median()
+    return f"The median error of the largest nacelle acceleration is {error:+.1f} %."
 
 
 def one_line(scores: pd.DataFrame) -> str:
