@@ -78,6 +78,7 @@ from model.timeseries.reconstruct import correlation
 TRANSIENT = 200.0  # s, at least a period of surge, of a simulation in a turbulent wind
 STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 SHORTEST_SEGMENT = 50.0  # s, five wave periods
+_STATISTICAL = ("statistics", "each", "random_fraction", "from_reference", "spectrum")
 MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 
@@ -217,14 +218,18 @@ def _compare_spectra(
     spectra = estimate(
         stationary.cut(records.waves), stationary.cut(records.channels), records.step, segment
     )
-    if model.in_long_crested_waves and not winds:
+    linear = model.in_long_crested_waves and not winds
+    winds = winds or wind_of_thrust(model, stationary)
+    if linear:
         replay = replay_waves(model, stationary, spectra)
         if quadratic_drag:
             memory = _radiation_memory(deck) if deck else None
             nonlinear = respond_with_quadratic_drag(model, stationary, radiation_memory=memory)
             replay = replace(replay, responses=replay.responses | nonlinear)
+        if prediction.drift is not None:  # the few wave groups of a record determine its slow drift
+            simulated = replay_simulated(model, stationary, spectra, *winds)
+            replay = replace(replay, **{name: getattr(simulated, name) for name in _STATISTICAL})
     else:
-        winds = winds or wind_of_thrust(model, stationary)
         replay = replay_simulated(model, stationary, spectra, *winds)
     found = _compare(model, reference, records, stationary, spectra, replay)
     small = {(c.channel, c.quantity) for c in found.checks if c.negligible}

@@ -40,8 +40,6 @@ class Estimate:
         Of the outputs over all records.
     scatter : (c,) array
         Standard deviation of `std` from record to record, relative.
-    std_each, mean_each : (s, c) array
-        Of each record.
     """
 
     frequency: np.ndarray
@@ -53,8 +51,6 @@ class Estimate:
     std: np.ndarray
     scatter: np.ndarray
     mean: np.ndarray
-    std_each: np.ndarray
-    mean_each: np.ndarray
 
     @property
     def coherence(self) -> np.ndarray:
@@ -194,8 +190,6 @@ def estimate(
         std=pooled,
         scatter=scatter,
         mean=means.mean(axis=0),
-        std_each=each,
-        mean_each=means,
     )
 
 

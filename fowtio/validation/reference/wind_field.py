@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import numpy as np
+from scipy.ndimage import map_coordinates
 
 from fowtio.formats.openfast.turbsim import hub_wind
 from model import fourier
@@ -31,13 +32,12 @@ def wind_over_rotor(
     """
     angle = azimuth[:, None] + 2 * np.pi * np.arange(rotor.blades) / rotor.blades
     arms = rotor.radius * np.stack([np.cos(angle), np.sin(angle)])[..., None]
-    (i, x), (j, y) = _cells(field.z, field.hub_height + arms[0]), _cells(field.y, arms[1])
-    wind = field.velocity[..., 0]
-    now = np.rint(time / field.time[1]).astype(int)[:, None, None] % len(field.time)
-    below = (1 - y) * wind[now, i, j] + y * wind[now, i, j + 1]
-    above = (1 - y) * wind[now, i + 1, j] + y * wind[now, i + 1, j + 1]
-    weights = rotor.weight * rotor.step / (rotor.weight @ rotor.step)
-    return ((1 - x) * below + x * above).mean(axis=1) @ weights
+    now = np.rint(time / field.time[1])[:, None, None] % len(field.time)
+    row = (field.hub_height + arms[0] - field.z[0]) / (field.z[1] - field.z[0])
+    column = (arms[1] - field.y[0]) / (field.y[1] - field.y[0])
+    index = np.broadcast_arrays(now, row, column)
+    wind = map_coordinates(field.velocity[..., 0], index, float, order=1, mode="nearest")
+    return np.average(wind.mean(axis=1), axis=1, weights=rotor.weight * rotor.step)
 
 
 def start_in_field(
@@ -76,9 +76,3 @@ def start_in_field(
     best = int(np.argmax(products))
     there = np.roll(known, -best)[: len(recorded)]
     return best * apart, float(np.corrcoef(there, recorded)[0, 1])
-
-
-def _cells(axis: np.ndarray, positions: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-    """Return the cells of an even axis in which points are, and the positions in them."""
-    position = np.clip((positions - axis[0]) / (axis[1] - axis[0]), 0.0, len(axis) - 1.001)
-    return position.astype(int), position % 1

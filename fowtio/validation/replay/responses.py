@@ -14,7 +14,6 @@ from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.progress import log
 from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
 from fowtio.validation.reference.records import Records
-from fowtio.validation.replay.drift import whole, with_drift_of_records
 from fowtio.validation.replay.transfer import MEMORY, TransferModel
 from model import fourier
 from model.hydro.convolution import convolved_radiation
@@ -117,7 +116,6 @@ class Replay:
 
 def replay_waves(model: TransferModel, records: Records, reference: Estimate) -> Replay:
     """Replay the records of one long-crested sea without wind."""
-    model, drift = with_drift_of_records(model, records)
     smoothed, unsmoothed = _rao(model)
     frequency = reference.frequency
     # the waves before the cut still act after it
@@ -152,7 +150,6 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         statistics=_statistics(model, fine, mean, std, records.duration),
         from_reference=(
             "the wave spectrum",
-            *(["the wave groups, for the variance of slow drift"] if np.any(drift[0]) else []),
             *(["the mean thrust and mean platform pitch"] if wind else []),
         ),
         rao=ModelRaos(
@@ -164,7 +161,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         ),
         spectrum=spectrum,
         wave_spectrum=spectrum,
-        series=[a + b for a, b in zip(series, drift, strict=True)],
+        series=series,
         responses={"same_waves": same_waves},
         other_starts=tuple(map(response, other_starts)),
     )
@@ -352,7 +349,8 @@ def _incoherent_rao(model: TransferModel) -> np.ndarray:
 
 def _driven(record: np.ndarray, transfer: np.ndarray, model: TransferModel, records: Records):
     """Channels (t, c) for a whole periodic record, after the transient."""
-    return whole(driven_by(record[:-1], records.step, transfer, model.frequency), records)
+    series = driven_by(record[:-1], records.step, transfer, model.frequency)
+    return np.concatenate([series, series[:1]])[records.start :]
 
 
 def _after_random_waves(

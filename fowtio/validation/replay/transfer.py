@@ -12,17 +12,10 @@ import numpy as np
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
-from model.dynamics.dofs import unit_platform_forces
 from model.dynamics.excitation import input_spectra
 from model.environment.wind import wind_spectrum
 from model.interpolation import interpolate
-from model.loads.channels import (
-    MOTION_CHANNELS,
-    LinearOutputs,
-    about_mean,
-    channel_response,
-    channel_rows,
-)
+from model.loads.channels import MOTION_CHANNELS, about_mean, channel_response
 from model.loads.periodic import Harmonics
 from model.system.assemble import Modes
 from model.system.response import Response
@@ -173,28 +166,6 @@ class TransferModel:
         of_waves = np.einsum("mkc,mk->kc", np.abs(self.to_wave) ** 2, waves) + self.incoherent
         return of_waves, np.abs(self.to_wind) ** 2 * self.wind[:, None] + self.of_cross_wind
 
-    @property
-    def outputs(self) -> LinearOutputs:
-        """The channels about the mean position of the load case."""
-        return about_mean(self.outputs_at_rest, self.response)
-
-    @property
-    def outputs_at_rest(self) -> LinearOutputs:
-        """The channels about the mean position of the operating point."""
-        return self.point.outputs.select(self.names)
-
-    @property
-    def per_motion(self) -> np.ndarray:
-        """Channels (n, c, q) per unit of motion on the frequencies of the response."""
-        return channel_rows(self.outputs_at_rest, self.response)
-
-    def to_platform_force(self) -> np.ndarray:
-        """Channels (k, c, 6) per unit of force on the platform."""
-        system, omega = self.point.system, self.response.excitation.omega
-        force = unit_platform_forces(system.dofs)
-        channels = self.per_motion @ np.linalg.solve(self.response.dynamic_stiffness, force)
-        return interpolate(2 * np.pi * self.frequency, omega, channels)
-
     def mean_with(self, force: np.ndarray, wind: float = 0.0) -> np.ndarray:
         """Means (c) with another mean force.
 
@@ -205,7 +176,8 @@ class TransferModel:
         wind : float
             Change of the mean wind speed [m/s].
         """
-        outputs, offset = self.outputs, np.linalg.solve(self.point.mean.stiffness, force)
+        outputs = about_mean(self.point.outputs.select(self.names), self.response)
+        offset = np.linalg.solve(self.point.mean.stiffness, force)
         return self.mean + outputs.position @ offset + outputs.wind[:, 0] * wind
 
     def std(self, spectrum: np.ndarray) -> np.ndarray:
