@@ -120,7 +120,7 @@ def paired(
 def statistics(
     only: ONLY = "",
     out: OUT = None,
-    hours: Annotated[int, typer.Option(min=1, help="simulated for each load case")] = 4,
+    hours: Annotated[int, typer.Option(min=1, help="simulated for each load case")] = 3,
     accept: ACCEPT = False,
 ) -> None:
     """Compare fowtio run with hours of fowtio simulate."""
