@@ -39,6 +39,7 @@ from validation.tools.scorecard.tables import case_summary, simulation_headline
 app = typer.Typer(help=__doc__, no_args_is_help=True, add_completion=False, rich_markup_mode=None)
 STUDIES = Annotated[Path, typer.Argument(help="folder of study files, or of their folders")]
 OUT = Annotated[Path | None, typer.Option("-o", "--out", help="output folder; default: in results")]
+_SLOW = ("barge_5mw_storm", "tlp_5mw_storm")  # one hour of these takes ten minutes or more
 ONLY = Annotated[str, typer.Argument(help="part of the names of the load cases")]
 ACCEPT = Annotated[bool, typer.Option("--accept", help="publish the scores of all load cases")]
 
@@ -126,6 +127,8 @@ def statistics(
     """Compare fowtio run with hours of fowtio simulate."""
     out, scores = output_folder(out, "statistics"), {}
     for name, study, case in paired_cases(out, only):
+        if not only and name in _SLOW:
+            continue
         print(name, flush=True)
         try:
             scores[name] = score_hours(study, case, hours)
