@@ -237,7 +237,7 @@ def _wind(
     sizes = fourier.spectral_amplitudes(record.omega, spectra.omega, density.T)
     inputs = sizes * fourier.random_phasors(rng, sizes.shape)
     if given.rotor_wind is not None:
-        known = np.count_nonzero(record.omega <= 2 * np.pi * given.known_below)
+        known = int(record.omega.searchsorted(2 * np.pi * given.known_below))
         inputs[:known, 0] = _amplitudes(given.rotor_wind, samples, known)
         inputs[0, 0] = 2 * (given.rotor_wind.mean() - point.wind_speed)
     return WindOfInputs(turbine, record, azimuth, given.within, spectra, inputs)
@@ -293,7 +293,8 @@ def simulated_statistics(result: LoadCaseResult, count: int) -> Statistics:
         given = Realisation(count=round(linear.duration / step), step=step, seed=seed)
         series = simulate_channels(result, given)
         for name in linear.cross_moments:
-            series[name] = np.hypot(*(series.get(part, 0.0) for part in COMPONENTS[name]))
+            x, y = (series.get(part, 0.0) for part in COMPONENTS[name])
+            series[name] = np.hypot(x, y)
         ranges.append([(series[name].min(), series[name].max()) for name in linear.names])
     lowest, highest = np.mean(ranges, axis=0).T
     return replace(linear, extreme=highest - linear.mean, extreme_below=linear.mean - lowest)

@@ -89,7 +89,8 @@ def simulate(
 def _analysed(model: Model, case: LoadCase | str | None) -> LoadCaseResult:
     require_type("model", model, Model, "the Model that fowtio.build(study) returns")
     if not isinstance(case, LoadCase):
-        case = named_case(model.cases, model.cases[0].name if case is None else case)
+        cases = model.source.load_cases if model.source else ()
+        case = named_case(cases, cases[0].name if cases and case is None else str(case))
     settings = model.source.study.settings if model.source else Settings()
     return solve_cases(assemble_model(model, [case], settings))[0]
 
@@ -104,7 +105,7 @@ def simulated_series(
 ) -> TimeSeries:
     """Return the time series of a solved load case; see `simulate`."""
     field = None if wind is None else _checked_field(result, Path(wind))
-    known = {}
+    known: dict[str, np.ndarray] = {}
     if waves is None:
         step = resolving_step(result) if step is None else step
         if duration is None:

@@ -266,9 +266,9 @@ class Force:
             return self
         terms = self.linearise(position, record.grid.batched())
         if isinstance(terms, LinearisedForce) and type(terms).result is LinearisedForce.result:
-            terms = terms.terms(batch.take(result, np.newaxis))
-        if isinstance(terms, LinearisedForce) or np.shape(terms.excitation)[-1:] > (
-            len(record.heading),
+            terms = terms.terms(batch.take(result, np.newaxis))  # type: ignore[arg-type]
+        if isinstance(terms, LinearisedForce) or (
+            terms.excitation is not None and terms.excitation.shape[-1] > len(record.heading)
         ):
             raise ValueError(f"force {self.name!r} needs a method in_time for time series")
         return terms

@@ -95,16 +95,13 @@ def solve_periodic(
     def response(force: NDArray) -> NDArray:
         return (receptance @ force[..., None])[..., 0]
 
-    motion = response(excitation)
-    linear = motion
+    def update(x: NDArray) -> NDArray:
+        return given + response(loads(x, weak=False))
+
+    motion = given = response(excitation)
     for tolerance in TOLERANCES:
-        before, linear = linear, response(excitation + loads(motion, weak=True))
-        motion = _fixed_point(
-            lambda x, linear=linear: linear + response(loads(x, weak=False)),
-            motion + linear - before,
-            dofs,
-            tolerance,
-        )
+        before, given = given, response(excitation + loads(motion, weak=True))
+        motion = _fixed_point(update, motion + given - before, dofs, tolerance)
     channels: dict[str, Any] = {}
     for part, residual in residuals.items():
         for name, added in zip(part.names, residual.T[len(nonlinear[part]) :], strict=True):

@@ -217,7 +217,7 @@ class _Catenaries(NonlinearForce):
     def residual(self, motion: np.ndarray) -> np.ndarray:
         linear, moved = self.restoring, self.record.series(motion, _CATENARY_STEP)
         position = self.position + moved
-        start = self.state and self.state.point_position
+        start = self.state.point_position if self.state else None
         self.state = state = mooring_state(self.system, position, start, self.state)
         force = state.force - self.steady + moved @ linear.stiffness.T
         tension = np.hstack([state.fairlead_tension, state.anchor_tension])

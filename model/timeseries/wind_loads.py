@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, reduce
 
 import numpy as np
 from numpy.typing import NDArray
@@ -92,7 +92,8 @@ class WindOfInputs(RecordedWind):
             return self.inputs @ self.turbine.wind_loads.T
         omega = self.record.omega, self.spectra.omega
         by_input = zip(self.spectra.wind_loads.transpose(2, 0, 1), self.inputs.T, strict=True)
-        return sum(fourier.interpolated(*omega, rows) * wind[:, None] for rows, wind in by_input)
+        parts = (fourier.interpolated(*omega, rows) * wind[:, None] for rows, wind in by_input)
+        return reduce(np.add, parts)
 
 
 @dataclass(eq=False)
@@ -159,7 +160,7 @@ class WindOfField(RecordedWind):
         return weights.swapaxes(2, 3).reshape(-1, weights.shape[2]).astype(np.float32)
 
 
-@dataclass(frozen=True, eq=False)
+@dataclass(eq=False)
 class SimulatedController(Force, NonlinearForce):
     """Rotor and controller, simulated in the wind of a record, less their linear approximation.
 
@@ -209,7 +210,6 @@ class SimulatedController(Force, NonlinearForce):
 
     def _in_wind(self) -> RotorInWind:
         """Return the rotor with the wind within its disk; it keeps its tables while that stays."""
-        known = vars(self).setdefault("_rotors", {None: self.rotor})
-        if self.wind.within not in known:
-            known[self.wind.within] = replace(self.rotor, within=self.wind.within)
-        return known[self.wind.within]
+        if self.wind.within is not None and self.wind.within != self.rotor.within:
+            self.rotor = replace(self.rotor, within=self.wind.within)
+        return self.rotor

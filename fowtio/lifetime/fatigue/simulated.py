@@ -66,7 +66,7 @@ def with_simulations(
             moorings[index] = row.moorings
         nonlinear = row.simulated.select(linear.names)
         for k, name in enumerate(linear.names):
-            if governing.get(name) is case:
+            if name in governing and governing[name] == case:
                 value = linear.largest[index, k]
                 side = nonlinear.maximum if value > 0 else nonlinear.minimum
                 extremes[name] = SimulatedExtreme(linear.units[k], case, value, side[k])

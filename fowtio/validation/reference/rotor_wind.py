@@ -80,7 +80,7 @@ def _field_and_start(
     point: OperatingPoint, records: Records, k: int, path: Path
 ) -> tuple[WindField, float]:
     """Return a wind field, and its time [s] at which a record begins."""
-    field, hub = read_turbsim(path), records.wind_x and records.wind_x[k]
+    field, hub = read_turbsim(path), records.wind_x[k] if records.wind_x else None
     on_tower = replace(field, y=field.y + point.turbine.frame.inverse.position[1])
     return field, start_in_field(on_tower, hub, records.step, point.operation.wind_heading)[0]
 

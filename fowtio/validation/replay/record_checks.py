@@ -44,7 +44,7 @@ def check_records(
     """Check records against the response to waves that the model of their load case has."""
     findings = _repeated(records)
     if np.any(model.waves):
-        of_waves, of_wind = (s.sum(axis=0) for s in model.response_spectra(model.waves, model.wind))
+        of_waves, of_wind = (s.sum(axis=0) for s in model.response_spectra(model.waves))
         coherent = of_waves - model.incoherent.sum(axis=0)
         by_waves = [
             n

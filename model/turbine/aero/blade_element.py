@@ -141,7 +141,7 @@ class BladeElementRotor:
     @property
     def ends(self) -> NDArray:
         """Whether the loss of a section (n,) is complete. As in AeroDyn, no wind passes there."""
-        return (self.gaps <= 1e-9).any(axis=0)
+        return self.gaps.min(axis=0, initial=1.0) <= 1e-9
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
