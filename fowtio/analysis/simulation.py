@@ -106,7 +106,7 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
         The iteration does not converge, or a force has no value in the motion.
     """
     point, rng = result.point, np.random.default_rng(given.seed)
-    samples = _samples_per_period(given, result.model.time_scale)
+    samples = _samples_per_period(result, given)
     record = _wave_record(result, given, samples, rng)
     wind = _wind(result, given, record, samples, rng)
     try:
@@ -139,12 +139,17 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
     return {name: np.clip(series[name], *limit) for name, limit in zip(series, limits, strict=True)}
 
 
-def _samples_per_period(given: Realisation, time_scale: float) -> int:
+def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:
     """Return the length of the period: that of repeating inputs, or more than that of others."""
-    if given.elevation is None and given.field is None and given.rotor_wind is None:
-        return max(given.count, round(SHORTEST_PERIOD * time_scale / given.step))
+    time_scale = result.model.time_scale
+    shortest = round(SHORTEST_PERIOD * time_scale / given.step)
+    if given.field is None and given.rotor_wind is None:
+        if given.elevation is None:
+            return max(given.count, shortest)
+        if result.point.wind is not None:  # random turbulence must not repeat with the waves
+            shortest = max(given.count - 1, shortest)
     known = [series for series in (given.elevation, given.rotor_wind) if series is not None]
-    candidates = np.arange(round(SHORTEST_PERIOD * time_scale / given.step), given.count + 1)
+    candidates = np.arange(shortest, given.count + 1)
     if given.field is not None:
         same = np.abs(candidates * given.step - given.field.duration) < given.step / 2
         candidates = candidates[same & given.field.periodic]
@@ -192,6 +197,8 @@ def _wave_record(
         highest = min(highest, np.pi / min(given.step, _LONGEST_STEP * result.model.time_scale))
     omega = np.arange(0.0, highest, 2 * np.pi / period)
     variance = fourier.spectral_amplitudes(omega, sea.omega, sea.wave_spectrum.T) ** 2
+    if sea.regular:  # several harmonics would beat
+        variance = np.outer(omega == omega[variance.sum(axis=1).argmax()], variance.sum(axis=0))
     elevation = np.sqrt(variance.sum(axis=1)) * fourier.random_phasors(rng, len(omega))
     if given.elevation is not None:
         elevation = _amplitudes(given.elevation, samples, len(omega))

@@ -109,23 +109,25 @@ def simulate(
     ] = None,
     wind: Annotated[Path | None, option("TurbSim wind field (.bts) for a study")] = None,
     controller: Annotated[
-        Path | None, option("input file of ROSCO (DISCON.IN), which then controls pitch and torque")
+        Path | None, option("input file of ROSCO (DISCON.IN), which then controls an FMU")
     ] = None,
     library: Annotated[
         Path | None, option("another controller with a Bladed interface; default: package rosco")
     ] = None,
     allow_deck_libraries: DECK_LIBRARIES = False,
     duration: Annotated[
-        float | None, option("duration [s]; default: as --elevation, else 3600 (FMU: 600)")
+        float | None,
+        option("duration [s], not with --elevation for a study; default: 3600 (FMU: 600)"),
     ] = None,
     step: Annotated[
         float | None, option("time step [s]; default: resolves all channels; of an FMU, 0.1")
     ] = None,
     discard: Annotated[
-        float | None, option("start that is not compared [s]; default: 2000, at most half")
+        float | None,
+        option("start of an FMU that is not compared [s]; default: 2000, at most half"),
     ] = None,
     start: Annotated[
-        list[str] | None, option("parameter and value, such as Sea.Hs=3; repeatable")
+        list[str] | None, option("parameter of an FMU and its value, such as Sea.Hs=3; repeatable")
     ] = None,
     figures: Annotated[bool, option("draw figures")] = True,
 ) -> Document:
@@ -141,8 +143,8 @@ def simulate(
 
         of_fmu = "controller library allow_deck_libraries discard start"
         refuse_options(context, of_fmu, "it needs an FMU")
-        given = {"duration": duration, "waves": elevation, "wind": wind}
-        return write_simulation_of(build(path), folder, case, step, seed, **given)
+        given = {"duration": duration, "step": step, "waves": elevation, "wind": wind}
+        return write_simulation_of(build(path), folder, case, seed, **given)
 
     from fowtio.export.fmu.simulation.report import simulation_document, write_simulation
     from fowtio.export.fmu.simulation.simulate import simulate_fmu, start_values

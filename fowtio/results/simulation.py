@@ -24,7 +24,7 @@ from fowtio.formats.series.table import write_series_csv
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import openfast_unit
 from fowtio.progress import entry_point, log
-from fowtio.report.document import Document, Verbatim
+from fowtio.report.document import Document
 from fowtio.results.checks import all_alerts
 from model.dynamics.settings import Settings
 from model.environment.wind_field import WindField
@@ -112,11 +112,15 @@ def simulated_series(
             duration = DURATION if field is None else field.duration - 2 * field.lead
         time = step * np.arange(round(duration / step) if 0 < step < duration < np.inf else 0)
     elif duration or step:
-        raise ModelError("given waves have their own duration and time step; omit these options")
+        raise ModelError(
+            "given waves have their own duration and time step; omit duration and step"
+        )
     else:
         time, known = _recorded(read_timeseries(waves))
     if len(time) < _FEWEST_SAMPLES or seed < 0:
-        raise ModelError("expected a duration of ten or more time steps, and a seed of 0 or more")
+        raise ModelError(
+            f"expected ten or more time steps and a seed of 0 or more; found {len(time)} and {seed}"
+        )
     if field is not None and not field.periodic and time[-1] + field.lead > field.duration:
         raise ModelError(f"{wind}: the field ends before {time[-1]:g} s, and does not repeat")
     given = Realisation(
@@ -177,30 +181,28 @@ def resolving_step(item: LoadCaseResult) -> float:
 
 
 def write_simulation_of(
-    model: Model, folder: Path, case: str | None, step: float | None, seed: int, **given: Any
+    model: Model, folder: Path, case: str | None, seed: int, **given: Any
 ) -> Document:
     """Write the time series of `simulate` as OpenFAST's binary output and as CSV."""
     result = _analysed(model, case)
     name = result.case.name
     alerts = concerning(all_alerts(model, [result]), [name])
     require_plausible(alerts)
-    series = simulated_series(result, step=step, seed=seed, **given)
-    if step is not None and step > 2 * (needed := resolving_step(result)):
+    series = simulated_series(result, seed=seed, **given)
+    step = series.time[1] - series.time[0]
+    if step > 2 * (needed := resolving_step(result)):
         text = (
             f"The time step of {step:g} s misses peaks of the fastest channels: their DELs are low."
         )
-        remedy = f"Use a time step of {needed:g} s, the default."
+        remedy = f"Use a time step of {needed:g} s, also in given waves."
         alerts += (Alert(severity=WARNING, code="history_step", message=text, remedy=remedy),)
-    stem = f"history_{safe_name(name)}_seed{seed}"
+    # The files of given waves have another name, because the waves may be those of a simulation.
+    stem = f"{'replay' if given.get('waves') else 'history'}_{safe_name(name)}_seed{seed}"
     files = [
         write_series_csv(series, inside(folder, f"{stem}.csv")),
         write_outb(series, inside(folder, f"{stem}.outb")),
     ]
-    units = dict(zip(result.point.outputs.names, result.point.outputs.units, strict=True))
-    std = {n: np.std(series.channel(n)) / openfast_unit(n, unit)[1] for n, unit in units.items()}
-    samples = f"{len(series.time)} samples of {series.time[1] - series.time[0]:g} s"
-    return Document(
-        alerts=alerts,
-        summary=[Verbatim(f"{files[0]} and .outb: {len(series.names)} channels, {samples}")],
-        data={"file": files[0], "state": name, "units": {"std": units}, "std": std},
+    summary = (
+        f"Load case {name}: {len(series.names)} channels, {len(series.time)} steps of {step:g} s."
     )
+    return Document(alerts=alerts, summary=[summary], files=files, data={"load_case": name})

@@ -67,7 +67,7 @@ class SecondOrderWaves(Force):
 class SecondOrderInRecord(Force, NonlinearForce):
     """The second-order forces of the wave groups in a record.
 
-    In waves of several headings, the QTFs are averaged over these with their shares of the energy.
+    Two waves of different headings have the mean of the QTFs of these headings.
     """
 
     qtfs: Sequence[QTF]
@@ -78,11 +78,11 @@ class SecondOrderInRecord(Force, NonlinearForce):
 
     def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return the forces (f, 6), which do not depend on the motion."""
-        record = self.record
-        elevation, step = record.series(record.waves.sum(axis=1)), record.time()[1]
-        energy = (np.abs(record.waves) ** 2).sum(axis=0)
-        force = np.zeros((len(elevation), len(self.dofs)))
-        for qtf, k in product(self.qtfs, np.flatnonzero(energy)):
-            share = energy[k] / energy.sum()
-            force += share * force_in_record(qtf, record.heading[k], elevation, step)
+        record, step = self.record, self.record.time()[1]
+        by_heading = record.series(record.waves)
+        force = np.zeros((len(by_heading), len(self.dofs)))
+        for qtf, k, sign in product(self.qtfs, range(len(record.heading)), (1, -1)):
+            # The products of one heading with all waves are a difference of two squares.
+            elevation = (by_heading.sum(axis=1) + sign * by_heading[:, k]) / 2
+            force += sign * force_in_record(qtf, record.heading[k], elevation, step)
         return record.amplitudes(force)

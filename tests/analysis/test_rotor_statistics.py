@@ -88,14 +88,15 @@ def test_history_of_the_rotor_is_simulated(rated):
     assert pitch.min() == 0.0
     assert 1e3 * torque.max() == pytest.approx(RATED_TORQUE, rel=1e-4)
     # Gear ratio 97 and efficiency 0.944. Means over 10 s omit the torsion of the drivetrain, by
-    # which the generator speed differs from that of the rotor.
+    # which the generator speed differs from that of the rotor. The torque is cut at its limit
+    # after its fast part has been added, which lowers its mean there by up to 0.2 %.
     both = np.array([power, 0.944 * 97 * torque * speed * np.pi / 30]).reshape(2, 120, -1).mean(2)
-    np.testing.assert_allclose(*both, rtol=1e-3)
+    np.testing.assert_allclose(*both, rtol=3e-3)
 
 
 def test_a_long_time_step_is_reported(study, tmp_path):
     quick = replace(study, cases=study.cases[:1], settings=replace(study.settings, realisations=16))
-    found = write_simulation_of(fowtio.build(quick), tmp_path, None, 1.0, 1, duration=60.0)
+    found = write_simulation_of(fowtio.build(quick), tmp_path, None, 1, step=1.0, duration=60.0)
     assert "history_step" in [alert.code for alert in found.alerts]
 
 

@@ -4,11 +4,14 @@ from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
+import pandas as pd
 import pytest
 
 import fowtio
 from fowtio.formats.series.read import read_timeseries
 from fowtio.openfast.runs import find_program
+from fowtio.results.rainflow import rainflow_del
+from model.environment.sea import regular_wave
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
 from model.environment.wind_field import random_field
 from model.environment.wind_grid import WindGrid
@@ -44,6 +47,59 @@ def test_given_waves_reproduce_their_response(parked):
     for name in ("PtfmHeave", "TwrBsMyt"):
         difference = (again.channel(name) - part.channel(name))[1600:]
         assert difference.std() < 0.05 * part.channel(name).std(), name
+
+
+def test_a_regular_wave_does_not_beat(parked):
+    """Its band covers several harmonics of this record. The step misses a crest by up to 0.4 %."""
+    case = fowtio.LoadCase(name="one", wind_speed=0.0, turbulence=None, sea=regular_wave(4.0, 9.3))
+    elevation = fowtio.simulate(parked, case, duration=1200.0, step=0.25).channel("Wave1Elev")
+    assert elevation.max() == pytest.approx(2.0, rel=0.01)
+
+
+@pytest.mark.extended
+def test_each_sea_drives_the_floater_in_its_own_direction(oc4_folder):
+    """Short waves cause most of the drift. The spectral mean has the same QTFs and no scatter."""
+    model = fowtio.build(oc4_folder / "oc4_drift.fowt")
+    sea = fowtio.SeaState(significant_height=2.0, peak_period=6.0)
+    swell = fowtio.SeaState(significant_height=3.0, peak_period=16.0, heading=np.pi / 2)
+    case = fowtio.LoadCase(name="two", wind_speed=0.0, turbulence=None, sea=sea, more_seas=(swell,))
+    series = fowtio.simulate(model, case, duration=900.0, step=0.5)
+    expected = fowtio.analyse(model, [case])[0].statistics
+    for name in ("PtfmSurge", "PtfmSway"):  # with averaged QTFs, both err by 0.24 m
+        assert series.channel(name).mean() == pytest.approx(expected[name].mean, abs=0.03)
+
+
+def test_random_wind_does_not_repeat_with_given_waves(oc4_folder):
+    model = fowtio.build(oc4_folder / "oc4.fowt")
+    time = 0.5 * np.arange(1201)
+    waves = pd.DataFrame({"Time (s)": time, "Wave1Elev (m)": np.sin(0.2 * np.pi * time)})
+    wind = fowtio.simulate(model, "operating", waves=waves).channel("RotorWind")
+    assert np.std(wind[400:] - wind[:-400]) > 0.5 * wind.std()
+
+
+@pytest.mark.extended
+def test_design_loads_take_the_larger_of_linear_and_simulated_extremes(parked):
+    sea = fowtio.SeaState(significant_height=7.0, peak_period=12.0, heading=0.5)
+    case = fowtio.LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=sea, safety=1.35)
+    results = fowtio.analyse(parked, [case], fowtio.Settings(duration=600.0))
+    lifetime = fowtio.fatigue_study(results, settings=fowtio.FatigueSettings(simulations=1))
+    series = fowtio.simulate(parked, case, duration=600.0, step=0.05)
+    design, exceeded = lifetime.design, 0
+    for name in ("TwrBsFxt", "TwrBsFzt", "TwrBsMxt", "TwrBsMyt", "YawBrMyp"):
+        found = lifetime.simulated[name]
+        assert found.linear == pytest.approx(results[0].statistics.select([name]).largest[0])
+        # The two analyses have slightly different frequency grids.
+        assert abs(found.nonlinear) == pytest.approx(1e3 * np.abs(series.channel(name)).max(), 0.01)
+        larger = max(abs(found.linear), abs(found.nonlinear))
+        assert abs(design.extreme[0, design.channels.index(name)]) == pytest.approx(1.35 * larger)
+        exceeded += larger > abs(found.linear)
+    assert exceeded
+
+
+def test_a_short_series_keeps_its_largest_cycle():
+    """The ranges are 9 and 1; the series begins and ends on slopes of the large cycle."""
+    series = np.array([[0.0], [5.0], [1.0], [2.0], [-4.0], [-1.0]])
+    assert rainflow_del([series], 1 / 6, 2.0) == pytest.approx(np.sqrt(9**2 + 1**2))
 
 
 def test_the_command_writes_outb_and_csv(cli, oc4_folder, tmp_path):

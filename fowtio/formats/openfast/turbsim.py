@@ -47,7 +47,9 @@ def read_turbsim(path: str | Path) -> WindField:
     data = read_bytes(path)
     if not _is_turbsim(data[: _HEADER.size]):
         raise FormatError(
-            path, expected="a TurbSim wind field (.bts, identifier 7 or 8)", found=repr(data[:8])
+            path,
+            expected="a TurbSim wind field (.bts, identifier 7 or 8)",
+            found=data[:8].decode("latin-1"),
         )
     ident, nz, ny, tower, steps, *values, length = _HEADER.unpack_from(data)
     dz, dy, dt, speed, hub, bottom, *scales = values

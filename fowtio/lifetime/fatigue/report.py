@@ -25,7 +25,7 @@ from fowtio.results.inputs import input_files
 from fowtio.results.tables import assumptions, settings_table
 from model.loads.resultants import BASE_MOMENT
 
-_SUMMARY = (("Design loads", "Main loads"), ("Simulated extremes", "Simulated extremes"))
+_SUMMARY = (("Design loads", "Main loads"), ("Simulated extremes", "Without safety factors"))
 _LIMITS = (
     "Every load case is stationary. Gusts, faults, start-up and shutdown are not included.",
     "The damage adds up linearly (Palmgren-Miner). Cycles due to the change of the mean load from"

@@ -67,8 +67,7 @@ def with_simulations(
         nonlinear = row.simulated.select(linear.names)
         for k, name in enumerate(linear.names):
             if name in governing and governing[name] == case:
-                value = linear.largest[index, k]
-                side = nonlinear.maximum if value > 0 else nonlinear.minimum
-                extremes[name] = SimulatedExtreme(linear.units[k], case, value, side[k])
+                both = linear.largest[index, k], nonlinear.largest[k]
+                extremes[name] = SimulatedExtreme(linear.units[k], case, *both)
     statistics = replace(linear, extreme=above, extreme_below=below)
     return replace(loads, statistics=statistics, moorings=tuple(moorings), alerts=alerts), extremes

@@ -208,7 +208,6 @@ def simulated_table(study: LifetimeLoads) -> Table:
         "Unit": lambda name: display_unit(found[name].unit)[0],
         "Linear": lambda name: factor[name] * found[name].linear,
         "Nonlinear": lambda name: factor[name] * found[name].nonlinear,
-        "Change [%:+.0f]": lambda name: 100 * (found[name].nonlinear / found[name].linear - 1),
         "Load case": lambda name: found[name].case.name,
     }
     note = (
