@@ -116,15 +116,13 @@ def simulate(
     ] = None,
     allow_deck_libraries: DECK_LIBRARIES = False,
     duration: Annotated[
-        float | None,
-        option("duration [s], not with --elevation for a study; default: 3600 (FMU: 600)"),
+        float | None, option("duration [s]; default: 3600 (FMU: as --elevation, else 600)")
     ] = None,
     step: Annotated[
         float | None, option("time step [s]; default: resolves all channels; of an FMU, 0.1")
     ] = None,
     discard: Annotated[
-        float | None,
-        option("start of an FMU that is not compared [s]; default: 2000, at most half"),
+        float | None, option("uncompared start of an FMU [s]; default: 2000, at most half")
     ] = None,
     start: Annotated[
         list[str] | None, option("parameter of an FMU and its value, such as Sea.Hs=3; repeatable")
