@@ -112,9 +112,7 @@ def simulated_series(
             duration = DURATION if field is None else field.duration - 2 * field.lead
         time = step * np.arange(round(duration / step) if 0 < step < duration < np.inf else 0)
     elif duration or step:
-        raise ModelError(
-            "given waves have their own duration and time step; omit duration and step"
-        )
+        raise ModelError("given waves have their own duration and step; omit both options")
     else:
         time, known = _recorded(read_timeseries(waves))
     if len(time) < _FEWEST_SAMPLES or seed < 0:
@@ -202,7 +200,5 @@ def write_simulation_of(
         write_series_csv(series, inside(folder, f"{stem}.csv")),
         write_outb(series, inside(folder, f"{stem}.outb")),
     ]
-    summary = (
-        f"Load case {name}: {len(series.names)} channels, {len(series.time)} steps of {step:g} s."
-    )
+    summary = f"{name}: {len(series.names)} channels in {len(series.time)} steps of {step:g} s."
     return Document(alerts=alerts, summary=[summary], files=files, data={"load_case": name})

@@ -4,9 +4,9 @@ The projection x cos θ + y sin θ of a vector is a linear channel. Its mean, sp
 third and fourth cumulants are homogeneous polynomials of degree 1 to 4 in cos θ and sin θ, so five
 directions determine them in all directions.
 
-The extreme of a vector is the expected maximum of the absolute value of its projection in the worst
-direction. It is a lower bound of the expected maximum of the magnitude, and close to it when the
-mean or one direction of the response dominates.
+The extreme of a vector is the expected maximum of the projection in the worst direction. It is a
+lower bound of the expected maximum of the magnitude, and close to it when the mean or one direction
+of the response dominates.
 """
 
 from __future__ import annotations

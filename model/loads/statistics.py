@@ -20,7 +20,7 @@ from model.loads.channels import (
     channel_response,
     response_spectra,
 )
-from model.loads.extremes import expected_deviations, peak_factor, upcrossing_rate
+from model.loads.extremes import expected_deviations, upcrossing_rate
 from model.loads.fatigue import (
     damage_equivalent_load,
     range_distribution,
@@ -549,12 +549,6 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
     return join([others, simulated]).select(linear.names)
 
 
-def _either_side(found: Statistics) -> np.ndarray:
-    """Return the expected maxima of magnitudes, if both sides have a Gumbel distribution."""
-    gumbel = found.std * found.nonlinearity / peak_factor(found.rate, found.duration) + 1e-30
-    return gumbel * np.logaddexp(found.maximum / gumbel, -found.minimum / gumbel)
-
-
 def _resultant(
     name: str,
     channels: Statistics,
@@ -614,7 +608,7 @@ def _resultant(
         periodic_extremes=np.take_along_axis(around.periodic_extremes, principal[..., None], -2),
         range_factor=np.take_along_axis(around.range_factor, principal, axis=-1),
         equivalent=around.equivalent.max(axis=-1, keepdims=True),
-        extreme=_either_side(around).max(axis=-1, keepdims=True) - mean,
+        extreme=np.abs(around.largest).max(axis=-1, keepdims=True) - mean,
         extreme_below=mean,
         nonlinearity=nonlinearity,
         skewness=np.take_along_axis(around.skewness, principal, axis=-1),

@@ -49,7 +49,7 @@ def read_turbsim(path: str | Path) -> WindField:
         raise FormatError(
             path,
             expected="a TurbSim wind field (.bts, identifier 7 or 8)",
-            found=data[:8].decode("latin-1"),,
+            found=data[:8].decode("latin-1"),
         )
     ident, nz, ny, tower, steps, *values, length = _HEADER.unpack_from(data)
     dz, dy, dt, speed, hub, bottom, *scales = values
