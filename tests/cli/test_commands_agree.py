@@ -108,7 +108,7 @@ def test_validate(command, expected):
         assert_agree(f"validate, {name}", found, expected[name])
         taken = " ".join(reference["replay_takes_from_reference"])
         assert "wave" in taken
-        assert ("rotor-effective wind" in taken) == (name == "operating")
+        assert ("the wind, from" in taken) == (name == "operating")
 
 
 def test_explore(command, study, expected, tmp_path, monkeypatch):
