@@ -15,6 +15,7 @@ import scipy
 from fowtio.analysis.analyse import with_rotor
 from fowtio.analysis.load_case import case_label
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.turbine.simulated import sampled_wind, turbine_residuals
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from model import fourier
@@ -22,7 +23,7 @@ from model.dynamics.dofs import reindex
 from model.dynamics.force import Force
 from model.dynamics.harmonic_balance import PeriodicResponse, solve_periodic
 from model.dynamics.periodic_record import PeriodicRecord
-from model.environment.wind_field import WindField, random_field
+from model.environment.wind_field import WindField
 from model.hydro.drag.forces import DriftDamping, MeanDrag, ThirdOrderDrag
 from model.hydro.forces import SecondOrderInRecord, SecondOrderWaves
 from model.loads.channels import (
@@ -36,23 +37,19 @@ from model.loads.resultants import COMPONENTS
 from model.loads.statistics import Statistics
 from model.mooring.line_force import DynamicMooring
 from model.system.response import system_forces
-from model.timeseries.large_motion import LargeRotations, StalledBlades
-from model.timeseries.wind_loads import (
+from model.turbine.control.forces import RotorFeedback, TurbulentWind
+from model.turbine.control.in_record import (
     WIND_STEP,
     RecordedWind,
     SimulatedController,
-    WindOfField,
     WindOfInputs,
 )
-from model.turbine.aeroelastic.turbine import AeroelasticTurbine
-from model.turbine.control.forces import RotorFeedback, TurbulentWind
 from model.turbine.structure.kinematics import ROOT_CHANNELS
 
 SHORTEST_PERIOD = 200.0  # s at full scale; shorter records do not resolve the wave spectrum
 _TRANSITION = 100.0  # s at full scale, from the end of given waves to their beginning
 _LONGEST_STEP = 0.5  # s at full scale, that resolves the response to waves
 _EXTREMES_STEP = 0.05  # s at full scale; it misses a peak of the first tower mode by 0.3 %
-_LARGE_ROTATION = 0.03  # rad; above this σ, the residual of the rotations is iterated
 _GOLDEN = (5**0.5 - 1) / 2  # its multiples cover the unit interval evenly
 # These forces stand for statistics of the nonlinear ones, or the record has its own.
 _SPECTRAL = (ThirdOrderDrag, MeanDrag, DriftDamping, SecondOrderWaves, TurbulentWind, RotorFeedback)
@@ -227,17 +224,11 @@ def _wind(
         azimuth = np.interp(
             record.time(WIND_STEP), last % samples * given.step, np.unwrap(given.azimuth)[last]
         )
-    if isinstance(turbine, AeroelasticTurbine) and turbine.locked:
-        azimuth = np.full(len(record.time(WIND_STEP)), turbine.kinematics.azimuth[0])
-
-    if isinstance(turbine, AeroelasticTurbine) and turbine.turbulence and given.rotor_wind is None:
-        assert turbine.grid is not None
-        shift = reindex(point.mean.offset, point.system.dofs, turbine.dofs[:3]) - turbine.point[:3]
-        hub = (turbine.state.pose.apex[0] + shift) @ turbine.aerodynamic.air.wind.axes
-        field = given.field or random_field(
-            turbine.turbulence, turbine.grid, hub, record.period, rng
-        )
-        return WindOfField(turbine, record, azimuth, None, field, given.start, shift)
+    position = reindex(point.mean.offset, point.system.dofs, turbine.dofs[:3])
+    if given.rotor_wind is None and (
+        sampled := sampled_wind(turbine, position, record, azimuth, given.field, given.start, rng)
+    ):
+        return sampled
 
     spectra = result.response.excitation
     density = spectra.stacked()[len(spectra.heading) :]
@@ -253,7 +244,7 @@ def _wind(
 def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
     """Return the forces of the result, with the nonlinear ones for those that are statistical."""
     model, point, record = result.model, result.point, wind.record
-    system, turbine = with_rotor(model, point, result.rotor), wind.turbine
+    system = with_rotor(model, point, result.rotor)
     linear = system_forces(system, point.mean, model.options.drag_model)
     forces = [force for force in linear if not isinstance(force, _SPECTRAL)]
     qtfs = [qtf for qtf in (result.drift, model.sum_forces) if qtf is not None]
@@ -261,13 +252,8 @@ def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
     if point.controlled is not None and system.rotor is not None:
         rotor, means = point.rotor_in_wind, point.controlled.means
         forces.append(SimulatedController(rotor, system.rotor, means, wind, system.dofs))
-    if isinstance(turbine, AeroelasticTurbine):
-        angles = reindex(result.response.covariance.diagonal(), system.dofs, turbine.dofs[3:6])
-        small = angles.max() < _LARGE_ROTATION**2
-        forces.append(LargeRotations(turbine, model.platform, record, weak=small))
-    if isinstance(wind, WindOfField) and turbine.stalls:
-        forces.append(StalledBlades(wind))
-    return forces
+    angles = reindex(result.response.covariance.diagonal(), system.dofs, wind.dofs[3:6])
+    return forces + turbine_residuals(wind, model.platform, angles.max())
 
 
 def _channels(

@@ -111,7 +111,7 @@ def test_records_without_torque_tell_the_wind_too(recorded, oc4_folder):
         rotor = {name: values for name, values in records.rotor.items() if name not in without}
         thrust = None if "RtAeroFxh" in without else records.thrust
         found = recorded_rotor_wind(point, replace(records, rotor=rotor, thrust=thrust), turbulence)
-        return found.source, found.series[0]
+        return found[1], found[0][0][0]
 
     source, wind = effective()
     assert source == AERODYNAMIC

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -39,26 +39,6 @@ _PASSAGES = 4  # multiples of the blade-passing frequency among the periodic loa
 _SUBSAMPLE = slice(None, None, 8)  # samples that tell a standard deviation
 
 
-@dataclass(frozen=True, eq=False, kw_only=True)
-class RotorWind:
-    """Wind over the rotor in the records of a load case.
-
-    Attributes
-    ----------
-    series : list of (t,) arrays
-        Rotor-effective wind speed with the turbine at rest, in whole records [m/s]. Its mean is
-        that at the hub; `RotorInWind.wind_factor` accounts for shear, tilt and yaw error.
-    within : list of float
-        Standard deviation of the wind within the disk in each record [m/s].
-    source : str
-        Channels that it was found from.
-    """
-
-    series: list[np.ndarray]
-    within: list[float]
-    source: str
-
-
 def recorded_winds(
     point: OperatingPoint, records: Records, fields: Sequence[Path]
 ) -> tuple[list[dict[str, Any]], str] | None:
@@ -71,8 +51,8 @@ def recorded_winds(
         each = (_field_and_start(point, records, k, path) for k, path in enumerate(fields))
         return [{"field": field, "start": start} for field, start in each], FIELD
     if point.controlled and (wind := recorded_rotor_wind(point, records, point.wind, fields)):
-        pairs = zip(wind.series, wind.within, strict=True)
-        return [{"rotor_wind": series, "within": within} for series, within in pairs], wind.source
+        pairs, source = wind
+        return [{"rotor_wind": series, "within": within} for series, within in pairs], source
     return None
 
 
@@ -87,7 +67,7 @@ def _field_and_start(
 
 def recorded_rotor_wind(
     point: OperatingPoint, records: Records, wind: WindState | None, fields: Sequence[Path] = ()
-) -> RotorWind | None:
+) -> tuple[list, str] | None:
     """Find the wind in which the model's rotor has the loads of the records.
 
     The wind relative to the hub follows from rotor speed, blade pitch and one load: the torque of
@@ -103,13 +83,14 @@ def recorded_rotor_wind(
 
     Returns
     -------
-    RotorWind or None
-        None when the records have none of these channels.
+    winds : list of ((t,) array, float)
+        For each record, the rotor-effective wind speed with the turbine at rest, and the standard
+        deviation of the wind within the disk [m/s]. The mean is that at the hub.
+    source : str
+        The channels that they were found from. The result is None if the records have none of them.
     """
     if fields:
-        found = [_wind_of_field(point, records, k, path) for k, path in enumerate(fields)]
-        series, within = map(list, zip(*found, strict=True))
-        return RotorWind(series=series, within=within, source=FIELD)
+        return [_wind_of_field(point, records, k, path) for k, path in enumerate(fields)], FIELD
     turbine = point.controlled
     assert turbine is not None
     load = _load(turbine, records)
@@ -117,8 +98,7 @@ def recorded_rotor_wind(
         if records.wind is None or wind is None or not isinstance(point.rotor, RotorSensitivity):
             return None
         series = [_over_rotor(w, records.step, wind, point.rotor) for w in records.wind]
-        within = [_within(w, s) for w, s in zip(records.wind, series, strict=True)]
-        return RotorWind(series=series, within=within, source=HUB)
+        return [(s, _within(w, s)) for w, s in zip(records.wind, series, strict=True)], HUB
     source, loads = load
     kind = "thrust" if source == THRUST else "torque"
     found = [
@@ -135,8 +115,7 @@ def recorded_rotor_wind(
         )
         for k, values in enumerate(loads)
     ]
-    series, within = map(list, zip(*found, strict=True))
-    return RotorWind(series=series, within=within, source=source)
+    return found, source
 
 
 def _wind_of_field(

@@ -7,7 +7,6 @@ follows the azimuth of its rotor. The second is `run` against hours of `simulate
 
 from __future__ import annotations
 
-import shutil
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -18,7 +17,7 @@ import xarray as xr
 
 import fowtio
 from fowtio.analysis.load_case import LoadCase
-from fowtio.atomic import work_folder, write_file
+from fowtio.atomic import copy_path, inside, work_folder, write_file
 from fowtio.errors import ModelError
 from fowtio.formats.netcdf import write_dataset
 from fowtio.formats.openfast.edit import set_matrix, set_values
@@ -50,8 +49,9 @@ def paired_cases(folder: Path, only: str = "") -> Iterator[tuple[str, Study, Loa
     The decks get `DBEMT_Mod` 3, whose mean loads do not depend on OpenFAST's time step.
     """
     copy = work_folder(folder, "decks")
-    results = shutil.ignore_patterns("*.nc", "*.outb", "*.lin", "paired")
-    shutil.copytree(FOLDER.parent, copy, ignore=results, dirs_exist_ok=True)
+    for path in FOLDER.parent.rglob("*"):
+        if path.is_file() and path.suffix not in (".nc", ".outb", ".lin", ".pyc"):
+            copy_path(path, inside(copy, path.relative_to(FOLDER.parent)))
     copy /= FOLDER.name
     for turbine, seconds in _INFLOW_TIMES.items():
         path = copy / "turbines" / f"{turbine}_AeroDyn.dat"

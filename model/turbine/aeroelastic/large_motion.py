@@ -12,9 +12,9 @@ from model.conventions import attitude, euler_angles
 from model.dynamics.force import Force, NonlinearForce
 from model.dynamics.periodic_record import PeriodicRecord
 from model.dynamics.rigid_body import RigidBody
-from model.timeseries.wind_loads import WindOfField
 from model.turbine.aero.blade_element import section_forces
 from model.turbine.aeroelastic.aerodynamics import BladeElementsInPose
+from model.turbine.aeroelastic.sampled_wind import WindOfField
 from model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.turbine.structure.kinematics import (
     ACCELERATIONS,
