@@ -55,6 +55,7 @@ def calls(oc4_folder, oc4, tmp_path_factory):
         "read_deck": ((oc4.model.source.study.deck,), {}, None),
         "read_timeseries": ((outb,), {}, None),
         "run_study": ((nothing,), {}, fowtio.FowtioError),
+        "simulate": ((nothing,), {}, TypeError),
         "simulate_fmu": ((nothing,), {}, fowtio.FowtioError),
         "start_study": ((folder / "start", "nothing"), {}, fowtio.FowtioError),
         "state_space": ((small, "nothing"), {}, fowtio.FowtioError),

@@ -28,5 +28,5 @@ def rainflow_del(series: Sequence[np.ndarray], step: float, exponent) -> np.ndar
     for y in series:
         channels = np.array(y.T[:, None], dtype=float, order="C")
         for index, m in np.ndenumerate(exponents):
-            out[index] += record_damage(channels[index[-1]], float(m))[0] / seconds
+            out[index] += record_damage(channels[index[-1]], m)[0] / seconds
     return out ** (1 / exponents)

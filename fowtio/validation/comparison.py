@@ -75,7 +75,8 @@ from model.timeseries.errors import (
 from model.timeseries.estimation import FEWEST, Estimate, choose_segment, estimate
 from model.timeseries.reconstruct import correlation
 
-TRANSIENT = 200.0  # s, at least a period of surge, of a simulation in a turbulent wind
+TRANSIENT = 200.0  # s, at least, of a simulation in a turbulent wind
+SETTLING = 8  # periods, in which a free decay with 5 % of critical damping falls to 8 %
 STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 SHORTEST_SEGMENT = 50.0  # s, five wave periods
 _STATISTICAL = ("statistics", "each", "random_fraction", "from_reference", "spectrum")
@@ -237,8 +238,9 @@ def _compare_spectra(
 
 
 def _without_transient(records: Records, modes: Modes) -> Records:
-    """Return records without the initial transient of a simulation."""
-    seconds = max(TRANSIENT * records.time_scale, slowest_period(modes, ["PtfmSurge"]))
+    """Return records without the time in which surge remembers its unknown initial state."""
+    memory = min(SETTLING * slowest_period(modes, ["PtfmSurge"]), records.duration / 4)
+    seconds = max(TRANSIENT * records.time_scale, memory)
     start = min(round(seconds / records.step), min(map(len, records.waves)) // 2)
     return replace(records, start=max(records.start, start))
 
@@ -311,9 +313,11 @@ def _compare(
         "correlation_same_waves": correlations,
     }
     if replay.random_fraction is not None:
-        # of a sum whose random part, a fraction r of the variance, is another one in the records
+        # of a sum whose random part, a fraction r of the variance, is another sample in the records
         fraction = replay.random_fraction
-        figures["interval_in_records"] = figures["interval"] * np.sqrt(fraction * (2 - fraction))
+        figures["interval_in_records"] = figures["interval"] * np.sqrt(
+            2 * fraction * (2 - fraction)
+        )
         one_by_one = [channel_errors(a, b, datum) for a, b in zip(replay.each, each, strict=True)]
         figures["in_each_record"] = list(zip(*one_by_one, strict=True))
     seen = seen_by_record(model.frequency, records.duration)

@@ -86,5 +86,5 @@ def test_a_parked_turbine_keeps_its_wind_load(oc4):
     for channel in found.channels:
         # the moorings' mean force in motion, which the record lacks, is 1.5 % of that in surge
         assert abs(channel.mean_error) < 0.03, channel.name
-        # sampling error of narrow peaks in one record
-        assert abs(channel.std_error) < max(0.1, channel.interval), channel.name
+        # sampling error of narrow peaks in one record, and in the replay, whose wind is another
+        assert abs(channel.std_error) < max(0.1, channel.interval_in_records), channel.name
