@@ -11,6 +11,7 @@ import re
 import sys
 from dataclasses import replace
 from pathlib import Path
+from statistics import median
 from time import process_time
 
 os.environ |= {"OPENBLAS_NUM_THREADS": "1", "FOWTIO_REUSE": "0"}
@@ -22,6 +23,7 @@ from fowtio.results.simulation import simulated_series
 from validation.tools.scorecard.paired import PERIOD, paired_cases
 from validation.tools.scorecard.simulate import reference_plan
 
+REPEATS = 5
 NAMES = ("semi_15mw_high", "barge_5mw_storm")
 
 
@@ -35,17 +37,21 @@ def compare(folder: Path, only: str) -> None:
     value, unit = re.findall(r"Total CPU Time: +(\S+) (\w+)", log)[0]
     openfast = float(value) * {"seconds": 1, "minutes": 60}[unit]
 
-    model = fowtio.build(study)
-    fowtio.simulate(model, case, duration=200.0)  # loads the libraries and the compiled code
-    start = process_time()
-    result = fowtio.analyse(model, [case])[0]
-    analysed = process_time()
-    simulated_series(result, waves=record(folder, run), wind=folder / run.name / WIND_FIELD)
-    alone, whole = process_time() - analysed, process_time() - start
-    print(
-        f"{name}: OpenFAST {openfast:.0f} s; the record {alone:.2f} s ({openfast / alone:.0f} times"
-        f" faster); with the analysis of the load case {whole:.2f} s ({openfast / whole:.0f} times)"
-    )
+    model, alone, whole = fowtio.build(study), [], []
+    for _ in range(REPEATS):
+        start = process_time()
+        result = fowtio.analyse(model, [case])[0]
+        analysed = process_time()
+        simulated_series(result, waves=record(folder, run), wind=folder / run.name / WIND_FIELD)
+        alone.append(process_time() - analysed)
+        whole.append(process_time() - start)
+    print(f"{name}: OpenFAST {openfast:.0f} s")
+    for label, seconds in (
+        ("the record", median(alone)),
+        ("the first record of a process", alone[0]),
+        ("the record and the analysis of its load case", median(whole)),
+    ):
+        print(f"  {label}: {seconds:.2f} s, {openfast / seconds:.0f} times faster")
 
 
 if __name__ == "__main__":
