@@ -228,10 +228,10 @@ def _compare_spectra(
             nonlinear = respond_with_quadratic_drag(model, stationary, radiation_memory=memory)
             replay = replace(replay, responses=replay.responses | nonlinear)
         if prediction.drift is not None:  # the few wave groups of a record determine its slow drift
-            simulated = replay_simulated(model, stationary, spectra, *winds)
+            simulated = replay_simulated(model, stationary, spectra, records.start, *winds)
             replay = replace(replay, **{name: getattr(simulated, name) for name in _STATISTICAL})
     else:
-        replay = replay_simulated(model, stationary, spectra, *winds)
+        replay = replay_simulated(model, stationary, spectra, records.start, *winds)
     found = _compare(model, reference, records, stationary, spectra, replay)
     small = {(c.channel, c.quantity) for c in found.checks if c.negligible}
     return replace(found, findings=found.findings + check_records(model, records, small))
@@ -303,7 +303,9 @@ def _compare(
     kind = WAVES if model.in_long_crested_waves else SPECTRA
     histories, correlations = _histories(stationary, replay)
     each, datum = _counted(stationary), records.datum
-    errors = channel_errors(replay.statistics, of_all(each, records.names), datum)
+    mean = np.concatenate(records.cut(records.channels)).mean(axis=0)
+    recorded = replace(of_all(each, records.names), mean=mean)
+    errors = channel_errors(replay.statistics, recorded, datum)
     figures: dict[str, Any] = {
         "prediction": _prediction_errors(model.prediction, records),
         **sampling_figures(model.prediction, records),

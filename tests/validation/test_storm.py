@@ -74,17 +74,18 @@ def test_a_parked_turbine_keeps_its_wind_load(oc4):
     operating = next(s for s in oc4.cases if s.name == "operating")
     state = replace(operating, name="parked", wind_speed=40.0, parked=Parked())
     model = assemble_study(oc4.model.source.study, cases=[state])
-    own = fowtio.analyse(model.model)[0].time_series(6000.0, STEP)
+    own = fowtio.simulate(model.model, state, duration=2000.0, step=STEP, seed=0)
+    data = np.column_stack([own.data, np.random.default_rng(1).normal(size=len(own.time))])
     record = replace(
         own,
-        data=np.column_stack([own.data, np.random.default_rng(1).normal(size=len(own.time))]),
+        time=np.arange(len(data) + 1) * STEP,
+        data=np.concatenate([data, data[:1]]),
         names=(*own.names, "RtAeroFxh"),
         units=(*own.units, "kN"),
     )
     reference = Reference(case="parked", files=(), discard=0.0, tolerance=0.1)
     found = fowtio.validate(model, reference, series=[record])
+    # The replay of the first record has the seed 0 too, and so it has the same random wind.
     for channel in found.channels:
-        # the moorings' mean force in motion, which the record lacks, is 1.5 % of that in surge
-        assert abs(channel.mean_error) < 0.03, channel.name
-        # sampling error of narrow peaks in one record, and in the replay, whose wind is another
-        assert abs(channel.std_error) < max(0.1, channel.interval_in_records), channel.name
+        assert abs(channel.mean_error) < 0.01, channel.name
+        assert abs(channel.std_error) < 0.01, channel.name

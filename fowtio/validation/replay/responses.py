@@ -171,6 +171,7 @@ def replay_simulated(
     model: TransferModel,
     records: Records,
     reference: Estimate,
+    mean_from: int,
     winds: Sequence[Mapping[str, Any]],
     source: str,
 ) -> Replay:
@@ -178,6 +179,9 @@ def replay_simulated(
 
     Parameters
     ----------
+    mean_from : int
+        First sample of the means. They include the transient, which oscillates about them, because
+        the random part of the wind has a mean of zero only over the whole record.
     winds : sequence of mapping
         For each record, the attributes of `Realisation` that describe its wind.
     source : str
@@ -190,7 +194,8 @@ def replay_simulated(
     ]
     series = [_compared(one, records) for one in simulated]
     each = tuple(counted(one, records.step, model.names) for one in series)
-    statistics = of_all(each, model.names)
+    means = [[one[name][mean_from:].mean() for name in model.names] for one in simulated]
+    statistics = replace(of_all(each, model.names), mean=np.mean(means, axis=0))
     spectra = estimate(records.cut(records.waves), series, records.step, model.segment)
     of_waves, of_wind = model.response_spectra(_recorded_waves(model, reference))
     # The phases of the other wind inputs are random, and so are the headings of the waves.
