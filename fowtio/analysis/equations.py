@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import cast
 
 import numpy as np
 
@@ -14,6 +15,7 @@ from fowtio.analysis.turbine_point import TurbinePoint
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices, widen
 from model.environment.current import Current, current_velocity
+from model.hull.loads import HullLoads
 from model.hydro.drag.elements import steady_drag
 from model.system.assemble import System, assemble
 from model.turbine.control.response import ROTOR_SIGNALS, with_idle_dofs
@@ -25,12 +27,20 @@ from model.turbine.structure.contributions import (
     turbine_contribution,
 )
 from model.turbine.structure.dampers import damper_contributions
+from model.turbine.structure.elastic_base import TowerBase, TurbineOnHull
 from model.turbine.structure.frame import with_platform
+from model.turbine.structure.interface import LinearTurbine
 from model.turbine.structure.turbine import TurbineMatrices
 
 
 def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint) -> System:
     """Assemble the equations of motion with a mounted turbine."""
+    hull = None
+    base = None
+    if modes := model.hull_modes:
+        hull = HullLoads(modes, modes.body, model.options.low_frequency_excitation)
+        base = TowerBase(modes.dofs, modes.body.base)
+        point = _on_hull(point, base)
     structure = point.linear_turbine.structure
     turbine = point.matrices
     angles = point.linear_turbine.heel
@@ -40,6 +50,8 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
 
     # Constant matrices and forces
     moving = tuple(damper_contributions(model.dampers, structure, turbine.frame.heading))
+    if base is not None:
+        moving = tuple(d._replace(matrices=replace(d.matrices, **base.equations(d.matrices))) for d in moving)
     dampers = [damper.matrices for damper in moving]
     parts = [
         turbine_contribution(turbine),
@@ -49,6 +61,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and volume"),
         *([model.additional] if model.additional else []),
         *dampers,
+        *([hull.constant()] if hull else []),
     ]
 
     # A current loads the members, and the lines if they feel the motion of the water.
@@ -89,7 +102,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         point.controlled.response if point.controlled else None,
         quadratic_motion=model.quadratic_motion,
         low_frequency=model.options.low_frequency_excitation,
-        user_forces=model.forces,
+        user_forces=(hull, *model.forces) if hull else model.forces,
     )
     values = {dof: model.locked_offset[PLATFORM_DOFS.index(dof)] for dof in constrained}
     system = replace(
@@ -97,9 +110,21 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         surface_drag=model.surface_drag,
         constrained=values,
         dampers=moving,
+        hull=hull,
         linear_turbine=point.linear_turbine,
     )
     return system if profile is None else _with_surface_current(system, profile, model.doppler)
+
+
+def _on_hull(point: TurbinePoint, base: TowerBase) -> TurbinePoint:
+    """Return a mounted turbine whose base moves with the modes of the hull."""
+    turbine = cast(LinearTurbine, TurbineOnHull(point.linear_turbine, base))
+    controlled = point.controlled
+    if controlled is not None:
+        nacelle = controlled.response.nacelle
+        nacelle = nacelle.transformed((*nacelle.dofs, *base.modes), base.rows(nacelle.dofs))
+        controlled = replace(controlled, response=replace(controlled.response, nacelle=nacelle))
+    return replace(point, matrices=turbine.matrices, mounted=turbine, controlled=controlled)
 
 
 def _free_dofs(
@@ -108,8 +133,10 @@ def _free_dofs(
     excluded = set(ROTOR_SIGNALS)
     if isinstance(turbine_model(model, operation), ControlledTurbine):  # a rotor table is rigid
         excluded |= set(model.structure.rotor_dofs) - set(turbine.dofs)
+    of_hull = model.hull_modes.dofs if model.hull_modes else ()
+    wanted = turbine.dofs if model.dofs == ALL_DOFS else (*model.dofs, *of_hull)
     return [
-        *(d for d in (turbine.dofs if model.dofs == ALL_DOFS else model.dofs) if d not in excluded),
+        *(d for d in wanted if d not in excluded),
         *(d for damper in dampers for d in damper.dofs if d.startswith("damper")),
         *(d for d in ROTOR_SIGNALS if d in turbine.dofs),
     ]

@@ -32,8 +32,9 @@ class Equilibrium(NamedTuple):
 
     @property
     def position(self) -> dict[str, float]:
-        """The mean position by degree of freedom."""
-        return dict(zip(self.system.dofs, self.mean.offset.tolist(), strict=True))
+        """The mean position by degree of freedom, with surge to yaw of the tower base."""
+        offset = self.system.of_turbine @ self.mean.offset
+        return dict(zip(self.system.dofs, offset.tolist(), strict=True))
 
 
 def relinearised(

@@ -20,6 +20,7 @@ from model.dynamics.force import ConstantMatrices, Force, force_problems
 from model.dynamics.rigid_body import RigidBody, joined
 from model.dynamics.settings import Settings
 from model.environment.current import Current
+from model.hull.elastic import ElasticHull, HullModes
 from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
 from model.hydro.drag.elements import DragMembers, no_drag
 from model.hydro.drag.linearisation import DRAG_MODELS
@@ -115,6 +116,8 @@ class Model:
         By default these are the six motions of the origin.
     additional : ConstantMatrices or None
         Constant matrices and force, such as HydroDyn's AddCLin, AddBLin and AddF0.
+    hull : ElasticHull or None
+        None for a rigid hull. Its masses and members are also those of `platform` and `hydro`.
     mooring : MooringSystem or None
         None for a free floater.
     drift, sum_forces : QTF or None
@@ -185,6 +188,7 @@ class Model:
     quadratic_damping: NDArray = field(default_factory=lambda: np.zeros((6, 6)))
     quadratic_motion: NDArray = field(default_factory=lambda: np.eye(6))
     additional: ConstantMatrices | None = None
+    hull: ElasticHull | None = None
     mooring: MooringSystem | None = None
     drift: QTF | None = None
     sum_forces: QTF | None = None
@@ -380,6 +384,11 @@ class Model:
             drivetrain=self.drivetrain,
             yaw_bearing=self.yaw_bearing,
         )
+
+    @cached_property
+    def hull_modes(self) -> HullModes | None:
+        """The modes of an elastic hull without the turbine; None for a rigid one."""
+        return self.hull and HullModes(self.hull, self.hydro, self.mooring)
 
     def yawed(self, yaw_error: float) -> TurbineStructure:
         """Return the structure with the wind at an angle [rad] to the axis of the nacelle."""

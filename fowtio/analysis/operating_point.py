@@ -30,13 +30,16 @@ from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.hydro.coefficients import EXCITATION_OFF, headings_cover
+from model.hydro.drag.linearisation import linear_drag_model
 from model.loads.channels import (
     MOTION_CHANNELS,
     ROTOR_CHANNELS,
     LinearOutputs,
+    join_outputs,
     linear_outputs,
     motion_from_channels,
 )
+from model.loads.members import MemberLoads
 from model.loads.rotating import RotatingLoads, rotating_loads
 from model.loads.sections import with_extras
 from model.system.assemble import (
@@ -58,7 +61,7 @@ from model.turbine.structure.matrices import nacelle_motion
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 
 KEPT_POINTS = 3  # between analyses; one with flexible blades in turbulence holds about 80 MB
-_FLOATER = ("hydro", "drag", "mooring", "drift", "sum_forces", "drift_members")
+_FLOATER = ("hull", "hydro", "drag", "mooring", "drift", "sum_forces", "drift_members")
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -132,7 +135,7 @@ class OperatingPoint:
     def hub_displacement(self, structure: TurbineStructure, names: Sequence[str]) -> np.ndarray:
         """Return the downwind displacement (c,) of the hub per unit of recorded channels."""
         hub = nacelle_motion(structure, self.turbine.frame, self.system.dofs, structure.rotor.apex)
-        return hub[0] @ motion_from_channels(self.outputs, self.system.dofs, names)
+        return hub[0] @ self.system.of_turbine @ motion_from_channels(self.outputs, self.system.dofs, names)
 
     def limits(self, names: Sequence[str]) -> np.ndarray:
         """Return the limits (2, c) that the controller sets to channels, infinite without."""
@@ -344,9 +347,16 @@ def _with_channels(model: Model, operation: Operation, state: Equilibrium) -> Op
     """Return the operating point of a floater in equilibrium."""
     point, mean = state.turbine, state.mean
     system = in_mean_position(state.system, mean)
-    turbine = point.linear_turbine
+    turbine = system.linear_turbine
     outputs = linear_outputs(system, mean, turbine, model.reference_point)
+    if model.hull and model.hull.outputs:
+        drag = linear_drag_model(model.options.drag_model)
+        members = MemberLoads(system, mean, model.hull.outputs, drag)
+        outputs = join_outputs([outputs, members.outputs()])
     outputs = with_extras(outputs, system, mean, turbine.structure, model.options.extras)
+    controlled = point.controlled
+    if controlled is not None and system.rotor is not None:  # it moves with the modes of a hull
+        controlled = replace(controlled, response=system.rotor)
     standard = [name for name in outputs.names if name not in CYCLIC_ROWS + OTHER_BLADES]
     return OperatingPoint(
         wind_speed=operation.wind_speed,
@@ -362,7 +372,7 @@ def _with_channels(model: Model, operation: Operation, state: Equilibrium) -> Op
         structure=turbine.structure,
         subtracted_parts=point.subtracted_parts,
         mounted_turbine=point,
-        controlled=point.controlled,
+        controlled=controlled,
         wind=turbulent_wind(operation, model.structure, model.options),
         notes=point.notes,
     )

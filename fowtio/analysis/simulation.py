@@ -224,7 +224,8 @@ def _wind(
         azimuth = np.interp(
             record.time(WIND_STEP), last % samples * given.step, np.unwrap(given.azimuth)[last]
         )
-    position = reindex(point.mean.offset, point.system.dofs, turbine.dofs[:3])
+    base = point.system.of_turbine @ point.mean.offset
+    position = reindex(base, point.system.dofs, turbine.dofs[:3])
     if given.rotor_wind is None and (
         sampled := sampled_wind(turbine, position, record, azimuth, given.field, given.start, rng)
     ):
@@ -248,12 +249,12 @@ def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
     linear = system_forces(system, point.mean, model.options.drag_model)
     forces = [force for force in linear if not isinstance(force, _SPECTRAL)]
     qtfs = [qtf for qtf in (result.drift, model.sum_forces) if qtf is not None]
-    forces += [SecondOrderInRecord(qtfs, record), wind]
+    forces += [SecondOrderInRecord(qtfs, record)]
     if point.controlled is not None and system.rotor is not None:
         rotor, means = point.rotor_in_wind, point.controlled.means
         forces.append(SimulatedController(rotor, system.rotor, means, wind, system.dofs))
     angles = reindex(result.response.covariance.diagonal(), system.dofs, wind.dofs[3:6])
-    return forces + turbine_residuals(wind, model.platform, angles.max())
+    return forces + turbine_residuals(system.linear_turbine, wind, model.platform, angles.max())
 
 
 def _channels(

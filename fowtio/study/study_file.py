@@ -212,6 +212,12 @@ class Options:
         "dynamic or quasi-static mooring; deck: dynamic with a MoorDyn file",
         "deck",
     )
+    hull_modes: int | None = entry(
+        "HullModes",
+        number(whole=True, minimum=0),
+        "number of modes of SubDyn's frame; 0 makes the hull rigid; by default the deck decides",
+        None,
+    )
     cable_tension: float | None = entry(
         "CableTension", number("N", above=0), "maximum allowed tension of power cables", None
     )

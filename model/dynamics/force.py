@@ -432,6 +432,8 @@ class ForceChannels:
     dynamic : callable or None
         Returns what r of the channels, given by their indices, add at frequencies (n,) [rad/s]. The
         array (..., r, g, n) is per unit of the d motions, then per metre of the waves, if any act.
+    added : bool
+        Whether `mean` and `position` add to those of the channels, instead of replacing them.
     """
 
     names: tuple[str, ...]
@@ -440,6 +442,7 @@ class ForceChannels:
     position: np.ndarray
     nonlinearity: np.ndarray
     dynamic: Callable[[np.ndarray, np.ndarray], np.ndarray] | None = None
+    added: bool = False
 
     def among(self, names: Sequence[str]) -> tuple[np.ndarray, np.ndarray]:
         """Return the indices (r,) of these channels among others, and their own indices (r,)."""

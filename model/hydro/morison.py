@@ -81,6 +81,7 @@ def wave_force_on(
     density: float,
     gravity: float,
     depth: float,
+    motion: NDArray | None = None,
 ) -> NDArray:
     """Return the wave force on all elements about the origin.
 
@@ -96,17 +97,20 @@ def wave_force_on(
         [m/s²]
     depth : float
         Water depth [m].
+    motion : (s, 3, d) array, optional
+        Displacement of the elements per degree of freedom, by default per platform motion.
 
     Returns
     -------
-    (..., n, 6) array
+    (..., n, d) array
         Complex, per metre of wave amplitude [N/m, N m/m].
     """
     omega, heading = np.asarray(omega, dtype=float), np.asarray(heading, dtype=float)
-    motion = point_motion(elements.position)
-    from_acceleration = np.einsum("sai,sab->isb", motion, elements.inertia).reshape(6, -1)
+    motion = point_motion(elements.position) if motion is None else motion
+    d = motion.shape[-1]
+    from_acceleration = np.einsum("sai,sab->isb", motion, elements.inertia).reshape(d, -1)
     from_pressure = np.einsum("sai,sa->is", motion, elements.pressure_area) * density * gravity
-    out = np.empty((heading.size, len(omega), 6), dtype=complex)
+    out = np.empty((heading.size, len(omega), d), dtype=complex)
     count = max(1, _CHUNK // max(1, 3 * len(elements.position)))
     for row, angle in enumerate(heading.ravel()):
         shifted = doppler_shifted(omega, angle, elements.doppler, depth, gravity)
@@ -118,10 +122,10 @@ def wave_force_on(
             acceleration = field.acceleration.mT.reshape(-1, head.shape[-1])
             out[row, part] = (from_acceleration @ acceleration + from_pressure @ head).T
             if elements.diffracting is not None:
-                mass = np.einsum("sai,sab->isb", motion, elements.diffracting).reshape(6, -1)
+                mass = np.einsum("sai,sab->isb", motion, elements.diffracting).reshape(d, -1)
                 coefficient = diffraction_coefficient(k[part] * elements.diffraction_radius)
                 out[row, part] += (coefficient * (mass @ acceleration)).T
-    return out.reshape(*heading.shape, len(omega), 6)
+    return out.reshape(*heading.shape, len(omega), d)
 
 
 def diffraction_coefficient(ka: NDArray) -> NDArray:

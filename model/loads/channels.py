@@ -13,7 +13,7 @@ from numpy.typing import ArrayLike
 
 from model.conventions import PLATFORM_DOFS, dof_unit, euler_angles
 from model.describe import brief_repr
-from model.dynamics.dofs import Dofs, of_platform, reindex
+from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation
 from model.dynamics.force import Channel
 from model.dynamics.motion import as_real, polynomial, real_product
@@ -73,6 +73,8 @@ class LinearOutputs:
         Of the water for `wave_point` [m], [m/s²].
     resultants : bool
         Whether the statistics include those of `model.loads.resultants`.
+    in_response : tuple of callable
+        Each returns what a response adds to some of the channels, beside its own `force_channels`.
     """
 
     names: tuple[str, ...]
@@ -89,6 +91,7 @@ class LinearOutputs:
     depth: float = np.inf
     gravity: float = 9.80665
     resultants: bool = True
+    in_response: tuple[Callable[[Response], ForceChannels], ...] = ()
 
     __repr__ = brief_repr
 
@@ -108,6 +111,10 @@ class LinearOutputs:
             curvature=self.curvature[..., index, :, :],
             turbine_rows=self.turbine_rows[index],
         )
+
+    def force_channels(self, response: Response) -> list[ForceChannels]:
+        """Return the terms of channels that depend on the linearisation of a response."""
+        return [*response.force_channels, *(terms(response) for terms in self.in_response)]
 
     def of_turbine(self, rows: np.ndarray) -> np.ndarray:
         """Return the channels (..., c, k) that rows (..., p, k) of the turbine contribute to."""
@@ -305,6 +312,7 @@ def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
     return replace(
         parts[-1],
         turbine_rows=np.vstack(list(rows)),
+        in_response=tuple(dict.fromkeys(terms for part in parts for terms in part.in_response)),
         lag=next((part.lag for part in parts if part.lag), None),
         names=tuple(name for part in parts for name in part.names),
         units=tuple(unit for part in parts for unit in part.units),
@@ -342,22 +350,24 @@ def about_mean(outputs: LinearOutputs, response: Response) -> LinearOutputs:
     """Return channels about the mean position of a response; those of forces are its averages."""
     position = outputs.position
     mean = outputs.mean + (position @ response.offset[..., None])[..., 0]
-    for force in response.force_channels:
+    for force in outputs.force_channels(response):
         channels, rows = force.among(outputs.names)
         if len(channels):
             position = np.array(np.broadcast_to(position, (*mean.shape, len(response.dofs))))
+            if not force.added:
+                position[..., channels, :] = mean[..., channels] = 0.0
             averaged = force.position[..., rows, :]
-            position[..., channels, :] = reindex(averaged, force.dofs, response.dofs)
-            mean[..., channels] = force.mean[..., rows]
+            position[..., channels, :] += reindex(averaged, force.dofs, response.dofs)
+            mean[..., channels] += force.mean[..., rows]
     return replace(outputs, position=position, mean=mean)
 
 
 def channel_nonlinearity(outputs: LinearOutputs, response: Response) -> np.ndarray:
     """Return the powers (..., c) with which the amplitudes of channels grow with the sea."""
     powers = np.ones((*response.motion.shape[:-3], len(outputs.names)))
-    for force in response.force_channels:
+    for force in outputs.force_channels(response):
         channels, rows = force.among(outputs.names)
-        powers[..., channels] = force.nonlinearity[..., rows]
+        powers[..., channels] *= force.nonlinearity[..., rows]
     return powers
 
 
@@ -384,7 +394,7 @@ def _dynamic_parts(
 
     The scale (..., r) gives the linearised channels the variance of the nonlinear ones.
     """
-    for force in response.force_channels:
+    for force in outputs.force_channels(response):
         channels, rows = force.among(outputs.names)
         if force.dynamic is not None and len(channels):
             scale = np.sqrt(nonlinear_variance_factor(force.nonlinearity[..., rows]))
@@ -393,8 +403,8 @@ def _dynamic_parts(
 
 def dynamic_channels(outputs: LinearOutputs, response: Response) -> list[int]:
     """Return the indices of the channels to which a force adds a function of frequency."""
-    forces = (force for force in response.force_channels if force.dynamic is not None)
-    return [k for force in forces for k in force.among(outputs.names)[0]]
+    forces = (force for force in outputs.force_channels(response) if force.dynamic is not None)
+    return sorted({k for force in forces for k in force.among(outputs.names)[0]})
 
 
 def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:
@@ -513,9 +523,10 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
     top = reindex(np.repeat(system.turbine.frame.axes[:2, :2], 2, axis=1), TOWER_MODES, dofs)
     rows |= {dof: row for dof, row in zip(TOWER_MODES[::2], top, strict=True) if dof in dofs}
     means = {dof: row @ mean.offset for dof, row in rows.items()}
-    offset, jacobian = displaced_point(reference_point, to_platform(system, mean.offset))
+    base = to_platform(system, system.of_turbine.T).T
+    offset, jacobian = displaced_point(reference_point, base @ mean.offset)
     offset[3:], jacobian[3:, 3:] = euler_angles(offset[3:])
-    for dof, value, row in zip(PLATFORM_DOFS, offset, of_platform(dofs, jacobian), strict=True):
+    for dof, value, row in zip(PLATFORM_DOFS, offset, jacobian @ base, strict=True):
         if dof in system.constrained:
             means[dof], rows[dof] = system.constrained[dof], 0 * row
         elif dof in dofs:

@@ -547,3 +547,16 @@ def _follow(stiffness):
     except np.linalg.LinAlgError:  # points held by slack lines only: they stay
         free = -np.linalg.pinv(of_points, rcond=1e-14) @ coupling
     return np.concatenate([np.broadcast_to(np.eye(d), free.shape[:-2] + (d, d)), free], axis=-2)
+
+
+def fairlead_forces(mooring: MooringSystem, offset: NDArray) -> NDArray:
+    """Return the fairlead forces (..., l, 3) at platform offsets (..., 6)."""
+    state = mooring_state(mooring, offset)
+    ends = (
+        state.point_position[..., mooring.end_b, :2],
+        state.point_position[..., mooring.end_a, :2],
+    )
+    way = ends[1] - ends[0]
+    way = way / np.maximum(np.linalg.norm(way, axis=-1, keepdims=True), 1e-9)
+    pull = state.fairlead_horizontal[..., None] * way
+    return np.concatenate([pull, -state.fairlead_vertical[..., None]], axis=-1)

@@ -9,10 +9,10 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.blocks import Block
-from model.conventions import PLATFORM_DOFS, attitude, dof_unit, point_motion
-from model.dynamics.dofs import of_platform, reindex
+from model.conventions import PLATFORM_DOFS, attitude, dof_unit
+from model.dynamics.dofs import PLATFORM, of_platform, reindex
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
-from model.mooring.system import MooringState, MooringSystem, mooring_state
+from model.mooring.system import MooringState, MooringSystem, fairlead_forces, mooring_state
 from model.state_space.equations import (
     WINDS,
     LinearEquations,
@@ -246,8 +246,9 @@ def _on_tower(structure: TurbineStructure, position: NDArray) -> bool:
 def _translation(system: System, structure: TurbineStructure, position: NDArray) -> NDArray:
     """Return the translation (3, q) of a point on the platform or on the tower."""
     if _on_tower(structure, position):
-        return tower_motion(structure.tower, system.turbine.frame, system.dofs, position)[:3]
-    return of_platform(system.dofs, point_motion(position))
+        return _on_tower_motion(system, structure, position)[:3]
+    hull = system.hull.body if system.hull else PLATFORM
+    return reindex(hull.displacement([position])[0], hull.dofs, system.dofs)
 
 
 def _tower_top(structure: TurbineStructure) -> NDArray:
@@ -256,7 +257,12 @@ def _tower_top(structure: TurbineStructure) -> NDArray:
 
 def _top_motion(system: System, structure: TurbineStructure) -> NDArray:
     """Return the motion (6, q) of the tower top in the axes of the platform."""
-    return tower_motion(structure.tower, system.turbine.frame, system.dofs, _tower_top(structure))
+    return _on_tower_motion(system, structure, _tower_top(structure))
+
+
+def _on_tower_motion(system: System, structure: TurbineStructure, position: NDArray) -> NDArray:
+    motion = tower_motion(structure.tower, system.turbine.frame, system.dofs, position)
+    return motion @ system.of_turbine
 
 
 def kinematic_outputs(
@@ -292,7 +298,7 @@ def kinematic_outputs(
     if system.turbine.wind_speed > 0:
         hub = nacelle_motion(structure, system.turbine.frame, system.dofs, structure.rotor.apex)[:1]
         speed = [system.turbine.wind_speed]
-        row = {"velocity": -hub, "wind": [[1.0, 0.0, 0.0, 0.0]]}
+        row = {"velocity": -hub @ system.of_turbine, "wind": [[1.0, 0.0, 0.0, 0.0]]}
         out.append(channels(["relative_wind"], "m/s", row, mean=speed))
     if mean.mooring is not None and system.mooring is not None:
         out.append(_fairlead_forces(system, mean.mooring, system.mooring))
@@ -357,16 +363,3 @@ def lever_stiffness(mooring: MooringSystem, state: MooringState) -> NDArray:
     products = arms.T @ (fairlead_forces(mooring, offset) * on_hull)
     out[3:, 3:] = np.trace(products) * np.eye(3) - products
     return out
-
-
-def fairlead_forces(mooring: MooringSystem, offset: NDArray) -> NDArray:
-    """Return the fairlead forces (..., l, 3) at platform offsets (..., 6)."""
-    state = mooring_state(mooring, offset)
-    ends = (
-        state.point_position[..., mooring.end_b, :2],
-        state.point_position[..., mooring.end_a, :2],
-    )
-    way = ends[1] - ends[0]
-    way = way / np.maximum(np.linalg.norm(way, axis=-1, keepdims=True), 1e-9)
-    pull = state.fairlead_horizontal[..., None] * way
-    return np.concatenate([pull, -state.fairlead_vertical[..., None]], axis=-1)

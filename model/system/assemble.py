@@ -17,6 +17,7 @@ from model.dynamics.excitation import calm
 from model.dynamics.force import ConstantMatrices, Force, LinearTerms, widen
 from model.dynamics.modes import DRIFT, Modes, damped_modes
 from model.dynamics.solve import linear_terms
+from model.hull.loads import HullLoads
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.drag.elements import DragMembers
 from model.hydro.drag.linearisation import QuadraticDamping
@@ -28,6 +29,7 @@ from model.turbine.control.forces import AerodynamicLag, RotorFeedback
 from model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
 from model.turbine.structure.contributions import added_mass_contribution
 from model.turbine.structure.dampers import DamperTerms
+from model.turbine.structure.elastic_base import TowerBase
 from model.turbine.structure.interface import LinearTurbine, MatrixTurbine
 from model.turbine.structure.kinematics import ROTOR_DOFS
 from model.turbine.structure.tower import TOWER_MODES
@@ -66,6 +68,8 @@ class System:
         Those of the parts that are moving dampers, for the loads in the tower.
     constrained : mapping of str to float
         Platform motions that penalty springs hold, with their values at the reference point.
+    hull : HullLoads or None
+        That among the `user_forces` which belongs to an elastic hull.
     """
 
     dofs: tuple[str, ...]
@@ -88,6 +92,7 @@ class System:
     user_forces: tuple[Force, ...] = ()
     dampers: tuple[DamperTerms, ...] = ()
     constrained: Mapping[str, float] = field(default_factory=dict)
+    hull: HullLoads | None = None
 
     __repr__ = brief_repr
 
@@ -125,6 +130,13 @@ class System:
         if self.linear_turbine.has_lag:
             rotor.append(AerodynamicLag(self.linear_turbine.lag, self.linear_turbine.dofs))
         return [self.constant, PotentialFlow(self.hydro, low_frequency=self.low_frequency), *rotor]
+
+    @cached_property
+    def of_turbine(self) -> np.ndarray:
+        """The DOFs (q, q) as the turbine has them: surge to yaw are those of the tower base."""
+        if self.hull is None:
+            return np.eye(len(self.dofs))
+        return TowerBase(self.hull.modes.dofs, self.hull.body.base).within(self.dofs)
 
     @property
     def platform(self) -> list[int]:
@@ -380,8 +392,7 @@ def natural_modes(
         np.asarray(m)[:q, :q] for m in (total.mass, total.damping, total.stiffness)
     )
     scale = np.array([SHAPE_LEVER if d in PLATFORM_DOFS[3:] else 1.0 for d in dofs])
-    bodies = PLATFORM_DOFS + TOWER_MODES
-    elastic = tuple(d for d in dofs if not (d in bodies or "." in d or d.startswith("damper")))
+    elastic = tuple(dof for dof in system.linear_turbine.turning_dofs if dof in dofs)
     modes = damped_modes(
         dofs,
         (mass, damping, stiffness),
@@ -393,4 +404,8 @@ def natural_modes(
         feedback=(lambda w: blocks(w)[1]) if rotor or lags else None,
         constrained=tuple(system.constrained),
     )
-    return replace(modes, shape=reindex(modes.shape, dofs, system.dofs, 0))
+    # The modes of a hull alone mix under a turbine, so they are numbered again.
+    of_hull = system.hull.modes.dofs if system.hull else ()
+    numbers = iter(of_hull)
+    names = tuple(next(numbers) if name in of_hull else name for name in modes.names)
+    return replace(modes, names=names, shape=reindex(modes.shape, dofs, system.dofs, 0))

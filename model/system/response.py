@@ -14,6 +14,7 @@ from model.dynamics.force import Force, ForceChannels
 from model.dynamics.settings import Settings
 from model.hydro.drag.drift_damping import DriftDrag
 from model.hydro.drag.forces import (
+    DragCoefficients,
     DriftDamping,
     MeanDrag,
     MorisonDrag,
@@ -110,6 +111,8 @@ def drag_forces(system: System, drag: str) -> Iterator[Force]:
     """Yield the drag for each cut-off frequency. Filtered drag has no drift damping."""
     for cutoff in sorted({0.0, *system.drag.cutoff}):
         yield (morison := platform_drag(system, linear_drag_model(drag), cutoff))
+        if system.hull is not None:
+            yield DragCoefficients(morison)
         suffix = morison.name.removeprefix(MorisonDrag.name)
         if (system.current is not None and not cutoff) or morison.members.one_sided.any():
             yield MeanDrag(morison, MeanDrag.name + suffix)

@@ -16,7 +16,8 @@ from fowtio.formats.deck.inflowwind import read_inflowwind
 from fowtio.formats.deck.seastate import read_seastate
 from model.conventions import rigid_mass
 from model.hydro.strip.drag import drag_members
-from model.hydro.strip.members import ballast_body
+from model.dynamics.rigid_body import joined
+from model.hydro.strip.members import ballast_slices
 from model.values import differences
 
 
@@ -26,7 +27,8 @@ def fst(tmp_path):
 
 
 def ballast(hydro, density):
-    return ballast_body(hydro.fillings, density)
+    slices = ballast_slices(hydro.fillings, density)
+    return joined(slices) if slices else None
 
 
 def refused(fst, *parts, file="oc4.fst", line=None):

@@ -92,7 +92,7 @@ def test_subdyn_mass(tmp_path, count):
     """M_G of `subdyn_driver SubDyn.dvr`, summed in single precision about another point."""
     text = REFERENCES.with_name("SubDyn.dat").read_text()
     (tmp_path / "SubDyn.dat").write_text(re.sub("NPropSets(Cyl|Rec)", count, text))
-    body = read_subdyn(tmp_path / "SubDyn.dat")
+    body = read_subdyn(tmp_path / "SubDyn.dat").body
     assert body.mass == pytest.approx(5.753290e5, rel=1e-6)
     inertia = [2.021765e7, 4.594102e5, 1.255108e6, 1.683788e7, 5.910442e6, 1.345098e7]
     assert body.inertia[np.triu_indices(3)] == pytest.approx(inertia, abs=1e-5 * max(inertia))

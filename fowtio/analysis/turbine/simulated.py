@@ -12,6 +12,7 @@ from model.turbine.aeroelastic.large_motion import LargeRotations, StalledBlades
 from model.turbine.aeroelastic.sampled_wind import WindOfField
 from model.turbine.aeroelastic.turbine import AeroelasticTurbine
 from model.turbine.control.in_record import RecordedWind
+from model.turbine.structure.elastic_base import ResidualOnHull, TurbineOnHull
 from model.turbine.structure.interface import LinearTurbine
 
 _LARGE_ROTATION = 0.03  # rad; above this σ, the residual of the rotations is iterated
@@ -27,6 +28,7 @@ def sampled_wind(
     rng: np.random.Generator,
 ) -> RecordedWind | None:
     """Return a given or random field at a mean position (3,); None if no blades can sample one."""
+    turbine = _on_rigid_base(turbine)
     if not (isinstance(turbine, AeroelasticTurbine) and turbine.turbulence and turbine.grid):
         return None
     if turbine.locked:
@@ -37,11 +39,19 @@ def sampled_wind(
     return WindOfField(turbine, record, azimuth, field, start, shift)
 
 
-def turbine_residuals(wind: RecordedWind, platform: RigidBody, variance: float) -> list[Force]:
-    """Return large rotations and stalled blades, for the largest angular variance [rad²]."""
-    if not isinstance(wind.turbine, AeroelasticTurbine):
-        return []
-    rotations = LargeRotations(wind.turbine, platform, wind.record, variance < _LARGE_ROTATION**2)
-    if isinstance(wind, WindOfField) and wind.turbine.stalls:
-        return [rotations, StalledBlades(wind)]
-    return [rotations]
+def turbine_residuals(
+    turbine: LinearTurbine, wind: RecordedWind, platform: RigidBody, variance: float
+) -> list[Force]:
+    """Return wind, large rotations and stalled blades, for the largest angular variance [rad²]."""
+    forces: list[Force] = [wind]
+    if isinstance(own := _on_rigid_base(turbine), AeroelasticTurbine):
+        forces.append(LargeRotations(own, platform, wind.record, variance < _LARGE_ROTATION**2))
+    if isinstance(wind, WindOfField) and turbine.stalls:
+        forces.append(StalledBlades(wind))
+    if isinstance(turbine, TurbineOnHull):
+        return [f if f.dofs == turbine.dofs else ResidualOnHull(f, turbine.base) for f in forces]
+    return forces
+
+
+def _on_rigid_base(turbine: LinearTurbine) -> LinearTurbine:
+    return turbine.on_rigid_base if isinstance(turbine, TurbineOnHull) else turbine

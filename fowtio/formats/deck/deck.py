@@ -17,7 +17,7 @@ from fowtio.formats.deck.inflowwind import INFLOWWIND, HubWind, InflowWind, read
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY, TOWER
 from fowtio.formats.deck.masses import from_origin, with_controls
 from fowtio.formats.deck.seastate import SEASTATE, DeckSea, deck_sea, on_current, read_seastate
-from fowtio.formats.deck.subdyn import read_subdyn
+from fowtio.formats.deck.subdyn import SubDyn, read_subdyn
 from fowtio.formats.deck.turbine.condition import Condition, read_condition
 from fowtio.formats.deck.turbine.elastodyn import ELASTODYN, ElastoDyn, read_elastodyn
 from fowtio.formats.deck.turbine.servodyn import SERVODYN, ServoDyn, read_servodyn
@@ -30,9 +30,10 @@ from fowtio.formats.recording import recording
 from model.conventions import weight_stiffness
 from model.describe import brief_repr
 from model.dynamics.rigid_body import RigidBody, joined
+from model.hull.elastic import AttachedMass, ElasticHull
 from model.hydro.strip.drag import drag_members
 from model.hydro.strip.inertia import inertia_elements
-from model.hydro.strip.members import ballast_body, growth_body
+from model.hydro.strip.members import ballast_slices, growth_slices
 from model.mooring.system import MooringSystem
 from model.turbine.structure.turbine import YawBearing
 from model.values import changed
@@ -70,6 +71,8 @@ class Deck:
     elastodyn : ElastoDyn
         Its structure has the mass of SubDyn, the ballast of filled members and the masses of
         structural control.
+    hull : ElasticHull or None
+        SubDyn's frame with all these masses, but without the water; None without SubDyn.
     hydrodyn : HydroDyn or None
         None on land.
     servodyn : ServoDyn or None
@@ -90,6 +93,7 @@ class Deck:
     density: float
     depth: float
     elastodyn: ElastoDyn
+    hull: ElasticHull | None
     hydrodyn: HydroDyn | None
     sea: DeckSea | None
     mooring: MooringSystem | None
@@ -253,7 +257,7 @@ def read_deck(path: str | Path) -> Deck:
     depth, density = errors.get(lambda: _water(primary, sea), (np.inf, 1025.0))
     servodyn = errors.get(lambda: _servodyn(primary))
     inflow = errors.get(lambda: _inflow(primary))
-    substructure = errors.get(lambda: _substructure(primary))
+    subdyn = errors.get(lambda: _substructure(primary))
     water = None if errors.collected else {"depth": depth, "gravity": gravity, "density": density}
     mooring, mooring_path = errors.get(lambda: _mooring(primary, water), (None, None))
     errors.raise_all()
@@ -262,14 +266,15 @@ def read_deck(path: str | Path) -> Deck:
         servodyn = replace(servodyn, controls=moved)
         structure = with_controls(elastodyn.structure, servodyn.controls)
         elastodyn = replace(elastodyn, structure=structure)
-    if substructure is not None:
-        platform = joined([elastodyn.structure.platform, substructure])
-        structure = replace(elastodyn.structure, platform=platform)
-        elastodyn = replace(elastodyn, structure=structure)
+    carried: list[RigidBody] = []
     if hydrodyn is not None:
         hydrodyn, sea = _with_diffraction(hydrodyn, sea), on_current(sea, depth, gravity)
         hydrodyn = _with_water_level(hydrodyn, primary, sea, density, gravity)
-        elastodyn, hydrodyn = _with_ballast(elastodyn, hydrodyn, density, gravity, notes)
+        carried, hydrodyn = _carried_masses(hydrodyn, density, gravity, notes)
+    hull = subdyn and _with_masses(subdyn.hull, elastodyn.structure.platform, carried)
+    bodies = [elastodyn.structure.platform, *carried, *([subdyn.body] if subdyn else [])]
+    if len(bodies) > 1:
+        elastodyn = changed(elastodyn, "structure.platform", lambda _: joined(bodies))
     modules = [elastodyn, servodyn, hydrodyn and hydrodyn.input, sea, sea and sea.input]
     wet = [hydrodyn.path, sea.input.path] if hydrodyn is not None else []
     controls = [c.path for c in servodyn.controls] if servodyn is not None else []
@@ -285,6 +290,7 @@ def read_deck(path: str | Path) -> Deck:
         density=density,
         depth=depth,
         elastodyn=elastodyn,
+        hull=hull,
         hydrodyn=hydrodyn,
         sea=sea,
         mooring=mooring,
@@ -329,7 +335,7 @@ def _refuse_modules(primary: InputFile) -> None:
         value = primary.integer(name, allowed[0])
         if value not in allowed:
             found = f"{value} ({known.get(value, 'unknown')})"
-            hint = "fowtio models a rigid floater with the turbine that ElastoDyn describes"
+            hint = "fowtio models a floater with the turbine that ElastoDyn describes"
             expected = f"{name} in {sorted(allowed)}"
             raise FormatError(primary.path, primary.line(name), expected, found, hint)
 
@@ -352,7 +358,7 @@ def _inflow(primary: InputFile) -> InflowWind | None:
     return read_inflowwind(primary.file("InflowFile"))
 
 
-def _substructure(primary: InputFile) -> RigidBody | None:
+def _substructure(primary: InputFile) -> SubDyn | None:
     return read_subdyn(primary.file("SubFile")) if primary.integer("CompSub", 0) == 1 else None
 
 
@@ -396,30 +402,32 @@ def _with_water_level(
     return replace(hydrodyn, preload=hydrodyn.preload + lift)
 
 
-def _with_ballast(
-    elastodyn: ElastoDyn, hydrodyn: HydroDyn, density: float, gravity: float, notes: list[Problem]
-) -> tuple[ElastoDyn, HydroDyn]:
-    """Return the deck with marine growth and the fluid in filled members in its platform.
+def _carried_masses(
+    hydrodyn: HydroDyn, density: float, gravity: float, notes: list[Problem]
+) -> tuple[list[RigidBody], HydroDyn]:
+    """Return marine growth and the fluid in filled members, in slices.
 
     Where AddCLin holds the restoring moment of the ballast, it is taken out there.
     """
-    if growth := growth_body(hydrodyn.members):
-        text = f"marine growth of {growth.mass:.6g} kg is part of the platform"
+    if growth := growth_slices(hydrodyn.members):
+        text = f"marine growth of {joined(growth).mass:.6g} kg is part of the platform"
         notes.append(Problem(text, hydrodyn.path, hydrodyn.input.line("NMGDepths")))
-        elastodyn = changed(elastodyn, "structure.platform", lambda own: joined([own, growth]))
-    body = ballast_body(hydrodyn.fillings, density)
-    if body is None:
-        return elastodyn, hydrodyn
-    line = hydrodyn.input.line("NFillGroups")
-    text = f"ballast of filled members, {body.mass:.6g} kg, is part of the platform"
-    if not hydrodyn.restores_ballast:
-        text += "; its restoring moment is in AddCLin (HydroDyn before OpenFAST 2.6)"
-        weight = weight_stiffness(body.mass, body.centre, gravity)
-        hydrodyn = replace(hydrodyn, stiffness=hydrodyn.stiffness - weight)
-    notes.append(Problem(text, hydrodyn.path, line))
-    platform = joined([elastodyn.structure.platform, body])
-    structure = replace(elastodyn.structure, platform=platform)
-    return replace(elastodyn, structure=structure), hydrodyn
+    if ballast := ballast_slices(hydrodyn.fillings, density):
+        body = joined(ballast)
+        text = f"ballast of filled members, {body.mass:.6g} kg, is part of the platform"
+        if not hydrodyn.restores_ballast:
+            text += "; its restoring moment is in AddCLin (HydroDyn before OpenFAST 2.6)"
+            weight = weight_stiffness(body.mass, body.centre, gravity)
+            hydrodyn = replace(hydrodyn, stiffness=hydrodyn.stiffness - weight)
+        notes.append(Problem(text, hydrodyn.path, hydrodyn.input.line("NFillGroups")))
+    return growth + ballast, hydrodyn
+
+
+def _with_masses(hull: ElasticHull, platform: RigidBody, carried: list[RigidBody]) -> ElasticHull:
+    """Fix ElastoDyn's platform to the tower base, and HydroDyn's masses to their members."""
+    at_base = (AttachedMass(hull.frame.joints[joint], platform) for joint in hull.frame.base[:1])
+    on_members = (AttachedMass(body.centre, body) for body in carried)
+    return replace(hull, masses=(*hull.masses, *at_base, *on_members))
 
 
 def _water(primary: InputFile, sea: DeckSea | None) -> tuple[float, float]:

@@ -15,6 +15,7 @@ from fowtio.formats.deck.hydrodyn import HydroDyn, PotentialFile
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import read_wamit
 from fowtio.formats.openfast.input import read_input
+from model.hull.elastic import PotentialBody
 from model.hydro.bodies import superposed
 from model.hydro.coefficients import (
     EXCITATION_OFF,
@@ -74,6 +75,22 @@ def deck_hydro(deck: Deck, path: Path | None = None, **options) -> HydroCoeffici
     return with_members(potential, members)
 
 
+def deck_bodies(deck: Deck, **options) -> tuple[PotentialBody, ...]:
+    """Return the potential-flow bodies of a deck that has several, each without the others."""
+    hydrodyn = deck.hydrodyn
+    assert hydrodyn is not None
+    options |= {"density": deck.density, "gravity": deck.gravity, "depth": deck.depth}
+    every = [(file, k) for file in hydrodyn.files for k in range(len(file.bodies))]
+    bodies = []
+    for file, k in every if hydrodyn.potential_flow and len(every) > 1 else ():
+        body = file.bodies[k]
+        alone = _of_file(replace(file, bodies=(body,)), hydrodyn.yaw, options, first=k + 1)
+        hydro = _headings_turned(superposed([alone], file.waves.position[None]), hydrodyn.yaw)
+        hydro = replace(hydro, centre_of_buoyancy=body.centre_of_buoyancy)
+        bodies.append(PotentialBody(body.position, _switched(deck, hydrodyn, hydro)))
+    return tuple(bodies)
+
+
 def _potential_hydro(
     deck: Deck, path: Path | None, water: dict[str, float], options: dict
 ) -> HydroCoefficients:
@@ -107,14 +124,20 @@ def _all_bodies(hydrodyn: HydroDyn, options: dict[str, Any]) -> HydroCoefficient
     return _headings_turned(hydro, hydrodyn.yaw)
 
 
-def _of_file(file: PotentialFile, yaw: float, options: dict[str, Any]) -> HydroCoefficients:
-    """Return a set of files about the origin. The yaw [rad] does not rotate the hydrostatics."""
+def _of_file(
+    file: PotentialFile, yaw: float, options: dict[str, Any], first: int = 0
+) -> HydroCoefficients:
+    """Return a set of files about the origin, or their body with the number `first` alone.
+
+    The yaw [rad] does not rotate the hydrostatics.
+    """
+    numbers = ",".join(str(k + 1) for k in range(len(file.bodies))) if file.bodies[1:] else None
 
     def read(angle: float) -> HydroCoefficients:
         return read_wamit(
             file.coefficients,
             length=file.length_scale,
-            body=",".join(str(k + 1) for k in range(len(file.bodies))) if file.bodies[1:] else None,
+            body=str(first) if first else numbers,
             point=[body.position for body in file.bodies],
             rotation=[body.rotation + angle for body in file.bodies],
             volume=[body.volume or 0.0 for body in file.bodies],

@@ -1,11 +1,12 @@
-"""SubDyn input files of floating substructures, as one rigid body."""
+"""SubDyn input files of floating substructures: their mass, and their beam frame."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 import numpy as np
 
@@ -13,21 +14,50 @@ from fowtio.errors import FormatError
 from fowtio.formats.deck.layouts import with_distinct_names
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, InputTable, gives, read_input
+from fowtio.formats.text import number
 from model.conventions import rotation
 from model.dynamics.rigid_body import RigidBody, joined
+from model.hull.elastic import (
+    COMPONENTS,
+    DEFAULT_MODES,
+    AttachedMass,
+    ElasticHull,
+    SectionLoad,
+    end_loads,
+)
+from model.hull.frame import Beam, BeamFrame
+from model.hull.sections import (
+    BeamSection,
+    box_section,
+    general_section,
+    rigid_section,
+    tube_section,
+)
 
 _MEMBERS = "MemberID MJointID1 MJointID2 MPropSetID1 MPropSetID2 MType? MSpin=COSMID?"
+_CHANNEL = re.compile(rf"\bM(\d+)N(\d)({'|'.join(COMPONENTS)})\b", re.IGNORECASE)
+_Row = TypeVar("_Row")
+_MOST_MODES = 30  # higher modes respond statically, which the section loads include anyway
+_NO_SHEAR = 1e6  # factor on the shear stiffness that makes an Euler-Bernoulli beam
 
 
-def read_subdyn(path: str | Path) -> RigidBody:
-    """Return the mass of a floating substructure.
+class SubDyn(NamedTuple):
+    """A floating substructure.
 
-    Beams, cables, rigid links and concentrated masses count as in SubDyn's summary file (M_G).
+    Attributes
+    ----------
+    body : RigidBody
+        Beams, cables, rigid links and concentrated masses, as in SubDyn's summary file (M_G).
+    hull : ElasticHull
+        Its frame has neither cables nor springs. It has no modes if SubDyn has none.
+    """
 
-    Returns
-    -------
-    RigidBody
-        About the origin at still water.
+    body: RigidBody
+    hull: ElasticHull
+
+
+def read_subdyn(path: str | Path) -> SubDyn:
+    """Return a floating substructure.
 
     Raises
     ------
@@ -39,34 +69,71 @@ def read_subdyn(path: str | Path) -> RigidBody:
         hint = "fowtio models floating turbines"
         raise FormatError(deck.path, deck.line("NReact"), "NReact 0", deck.text("NReact"), hint)
     position = _rows(deck.table("NJoints"), "JointID", [f"Joint{c}ss" for c in "XYZ"])
-    bodies = [*_member_bodies(deck, position), *_joint_masses(deck, position)]
-    return (
-        joined(bodies)
-        if bodies
-        else RigidBody(mass=0.0, centre=np.zeros(3), inertia=np.zeros((3, 3)))
+    joints = np.reshape(list(position.values()), (-1, 3))
+    index = {joint: k for k, joint in enumerate(position)}
+    members = list(_members(deck, joints, index))
+    masses = tuple(_joint_masses(deck, position))
+    nothing = RigidBody(mass=0.0, centre=np.zeros(3), inertia=np.zeros((3, 3)))
+    of_members = (body for kind, beam in members for body in _element_bodies(kind, beam, joints))
+    interface = deck.table("NInterf")
+    frame = BeamFrame(
+        joints=joints,
+        beams=tuple(beam for kind, beam in members if kind != _CABLE),
+        base=tuple(
+            _look_up(index, joint, "JointID", deck, line)
+            for joint, line in zip(
+                interface.integers("IJointID"), interface.numbers_of_lines, strict=True
+            )
+        ),
+        damping=_damping_ratios(deck),
     )
+    hull = ElasticHull(
+        frame=frame, masses=masses, modes=_mode_count(deck), outputs=_outputs(deck, frame)
+    )
+    return SubDyn(joined([nothing, *of_members, *(mass.body for mass in masses)]), hull)
 
 
-def _circular(density: float, diameter: float, wall: float) -> np.ndarray:
-    inner = diameter - 2 * wall if wall > 0 else 0.0
-    moment = (diameter**4 - inner**4) / 16
-    return density * np.pi / 4 * np.array([diameter**2 - inner**2, moment, moment, 2 * moment])
+def _mode_count(deck: InputFile) -> int:
+    """Return the number of modes: none where SubDyn has none, and otherwise enough to converge."""
+    count = deck.integer("Nmodes", 0) if deck.flag("CBMod", True) else -1
+    return _MOST_MODES if count < 0 else count and int(np.clip(count, DEFAULT_MODES, _MOST_MODES))
 
 
-def _rectangular(density: float, side_a: float, side_b: float, wall: float) -> np.ndarray:
-    def solid(a: float, b: float) -> np.ndarray:
-        return density * a * b / 12 * np.array([12, b**2, a**2, a**2 + b**2])
+def _damping_ratios(deck: InputFile) -> tuple[float, ...]:
+    try:
+        percent = [number(text) for text in deck.values("JDampings")]
+        if min(percent) < 0:
+            raise ValueError
+    except ValueError:
+        line, found = deck.line("JDampings"), deck.text("JDampings")
+        raise FormatError(deck.path, line, "JDampings of 0 % or more", found) from None
+    return tuple(value / 100 for value in percent)
 
-    return solid(side_a, side_b) - (wall > 0) * solid(side_a - 2 * wall, side_b - 2 * wall)
+
+def _outputs(deck: InputFile, frame: BeamFrame) -> tuple[SectionLoad, ...]:
+    """Return the section loads of beams in the list of channels, and all with OutAll."""
+    ends = end_loads(frame)
+    loads = {load.name: load for load in ends if deck.flag("OutAll", False)}
+    if not deck.integer("NMOutputs", 0):
+        return tuple(loads.values())
+    table, divisions = deck.table("NMOutputs"), max(deck.integer("NDiv", 1), 1)
+    components = [name.lower() for name in COMPONENTS]
+    for match in _CHANNEL.finditer("\n".join(deck.lines[table.numbers_of_lines[-1] :])):
+        member, node, component = int(match[1]), int(match[2]), components.index(match[3].lower())
+        row = table.rows[member - 1] if 0 < member <= len(table) else []
+        # SubDyn writes zeros for a channel without a member or node, and for rigid links.
+        if 0 < node < len(row) - 1 and any(load.beam == row[0] for load in ends):
+            if not (row[1 + node].isdigit() and 0 < int(row[1 + node]) <= divisions + 1):
+                line, expected = table.numbers_of_lines[member - 1], "NodeCnt from 1 to NDiv + 1"
+                raise FormatError(deck.path, line, expected, row[1 + node])
+            name = f"M{member}N{node}{COMPONENTS[component]}"
+            loads[name] = SectionLoad(name, row[0], (int(row[1 + node]) - 1) / divisions, component)
+    return tuple(loads.values())
 
 
-def _arbitrary(density: float, *area_moments: float) -> np.ndarray:
-    return density * np.array(area_moments)
-
-
-def _line(mass_per_length: float, stiffness: float = np.inf, tension: float = 0.0) -> np.ndarray:
-    """The mass of a pretensioned cable is given per unstretched length."""
-    return np.array([mass_per_length / (1 + tension / (stiffness or np.inf)), 0.0, 0.0, 0.0])
+def _cable(mass_per_length: float, stiffness: float, tension: float) -> BeamSection:
+    """Return the mass of a pretensioned cable, which is given per unstretched length."""
+    return rigid_section(mass_per_length / (1 + tension / (stiffness or np.inf)))
 
 
 class _Section(NamedTuple):
@@ -74,47 +141,71 @@ class _Section(NamedTuple):
 
     counts: str  # names of its number of rows in different versions
     columns: str
-    per_length: Callable[..., np.ndarray]  # of the columns: mass, and inertias about x, y and z
+    section: Callable[..., BeamSection]  # of the columns
 
 
+_MATERIAL = "YoungE ShearG MatDens"
+_CABLE, _LINK, _SPRING = "2", "3", "5"
 _SECTIONS = {
-    "1": _Section("NPropSetsCyl NPropSetsBC NPropSets", "MatDens XsecD XsecT", _circular),
-    "1r": _Section("NPropSetsRec NPropSetsBR", "MatDens XsecSa XsecSb XsecT", _rectangular),
-    "2": _Section("NCablePropSets", "MatDens EA T0", _line),
-    "3": _Section("NRigidPropSets", "MatDens", _line),
-    "4": _Section("NXPropSets", "MatDens XsecA XsecJxx XsecJyy XsecJ0", _arbitrary),
+    "1": _Section("NPropSetsCyl NPropSetsBC NPropSets", f"{_MATERIAL} XsecD XsecT", tube_section),
+    "1r": _Section("NPropSetsRec NPropSetsBR", f"{_MATERIAL} XsecSa XsecSb XsecT", box_section),
+    _CABLE: _Section("NCablePropSets", "MatDens EA T0", _cable),
+    _LINK: _Section("NRigidPropSets", "MatDens", rigid_section),
+    "4": _Section(
+        "NXPropSets",
+        f"{_MATERIAL} XsecA XsecAsx XsecAsy XsecJxx XsecJyy XsecJ0 XsecJt",
+        general_section,
+    ),
 }
-_SPRING = "5"  # without mass
-# A cable or rigid link is one element. Its mass matrix has the translations of a cubic beam without
-# the rotations, so its moment of inertia is 17/140 m L² instead of m L² / 12.
-_LINE_ELEMENT = 1, 17 / 140
 
 
-def _member_bodies(deck: InputFile, position: dict[int, np.ndarray]) -> Iterator[RigidBody]:
-    """Yield SubDyn's finite elements. Each has the section of its midpoint."""
+def _members(
+    deck: InputFile, joints: np.ndarray, index: dict[int, int]
+) -> Iterator[tuple[str, Beam]]:
+    """Yield all members but springs with their MType. An element has the section of its middle."""
     members = deck.table("NMembers", columns=_MEMBERS)
     kinds = members.column("MType") if _has(members, "MType") else ["1"] * len(members)
     kinds = [kind.lower().rstrip("c") for kind in kinds]
     tables = {kind: _property_sets(deck, _SECTIONS[kind]) for kind in _SECTIONS if kind in kinds}
-    numbers = np.transpose([members.integers(name) for name in _MEMBERS.split()[1:5]])
-    beam = max(deck.integer("NDiv", 1), 1), 1 / 12
+    numbers = np.transpose([members.integers(name) for name in _MEMBERS.split()[:5]])
+    divisions = max(deck.integer("NDiv", 1), 1)
+    shear = np.repeat([_NO_SHEAR if deck.integer("FEMMod", 3) == 1 else 1.0, 1.0], [2, 4])
     for k, (kind, line) in enumerate(zip(kinds, members.numbers_of_lines, strict=True)):
         if kind == _SPRING:
             continue
         if kind not in tables:
             raise FormatError(deck.path, line, "MType 1, 1c, 1r, 2, 3, 4 or 5", kind)
-        start, end = (_look_up(position, n, "JointID", deck, line) for n in numbers[k, :2])
-        first, last = (_look_up(tables[kind], n, "PropSetID", deck, line) for n in numbers[k, 2:])
-        divisions, gyration = _LINE_ELEMENT if kind in ("2", "3") else beam
-        if not (length := float(np.linalg.norm(end - start)) / divisions):
+        start, end = (_look_up(index, n, "JointID", deck, line) for n in numbers[k, 1:3])
+        first, last = (_look_up(tables[kind], n, "PropSetID", deck, line) for n in numbers[k, 3:])
+        if not (chord := joints[end] - joints[start]).any():
             raise FormatError(deck.path, line, "a member between two positions", "zero length")
-        axes = _member_axes(end - start)
+        axes = _member_axes(chord)
         if kind in ("1r", "4"):
             axes = _section_axes(deck, members, k, axes)
-        for x in (np.arange(divisions) + 0.5) / divisions:
-            mass, *rotary = length * _SECTIONS[kind].per_length(*(first + x * (last - first)))
-            inertia = axes * (mass * length**2 * gyration * np.array([1, 1, 0]) + rotary) @ axes.T
-            yield RigidBody(mass=mass, centre=start + x * (end - start), inertia=inertia)
+        count = 1 if kind in (_CABLE, _LINK) else divisions
+        sections = []
+        for properties in np.linspace(first, last, 2 * count + 1)[1::2]:
+            with np.errstate(all="ignore"):
+                section = _SECTIONS[kind].section(*properties)
+            if not ((section.rigidity > 0).all() and (section.inertia >= 0).all()):
+                found = " ".join(f"{value:g}" for value in properties)
+                expected = f"a member with a positive stiffness ({_SECTIONS[kind].columns})"
+                raise FormatError(deck.path, line, expected, found)
+            sections.append(replace(section, rigidity=section.rigidity * shear))
+        yield kind, Beam(str(numbers[k, 0]), (start, end), axes.T, tuple(sections))
+
+
+def _element_bodies(kind: str, beam: Beam, joints: np.ndarray) -> Iterator[RigidBody]:
+    """Yield the mass of each element of a member."""
+    # The mass matrix of a cable or rigid link has the translations of a cubic beam without the
+    # rotations, so its moment of inertia is 17/140 m L² instead of m L² / 12.
+    gyration = np.array([1, 1, 0]) * (17 / 140 if kind in (_CABLE, _LINK) else 1 / 12)
+    points = np.linspace(*joints[list(beam.joints)], 2 * len(beam.sections) + 1)
+    length = np.linalg.norm(points[2] - points[0])
+    for centre, section in zip(points[1::2], beam.sections, strict=True):
+        mass, *rotary = length * section.inertia
+        inertia = beam.axes.T * (mass * length**2 * gyration + rotary) @ beam.axes
+        yield RigidBody(mass=mass, centre=centre, inertia=inertia)
 
 
 def _has(table: InputTable, column: str) -> bool:
@@ -126,17 +217,20 @@ def _rows(table: InputTable, key: str, columns: list[str]) -> dict[int, np.ndarr
     return dict(zip(table.integers(key).tolist(), values, strict=True))
 
 
-def _look_up(
-    rows: dict[int, np.ndarray], number: int, key: str, deck: InputFile, line: int
-) -> np.ndarray:
-    if number not in rows:
-        raise FormatError(deck.path, line, f"a {key} that its table defines", str(number))
-    return rows[number]
+def _look_up(rows: dict[int, _Row], label: int, key: str, deck: InputFile, line: int) -> _Row:
+    if label not in rows:
+        raise FormatError(deck.path, line, f"a {key} that its table defines", str(label))
+    return rows[label]
 
 
 def _property_sets(deck: InputFile, section: _Section) -> dict[int, np.ndarray]:
     count = next((name for name in section.counts.split() if deck.has(name)), "")
-    return _rows(deck.table(count), "PropSetID", section.columns.split()) if count else {}
+    if not count:
+        return {}
+    table, columns = deck.table(count), section.columns
+    if not _has(table, "XsecJt"):  # before OpenFAST 4.1, the polar moment gave the torsion
+        columns = columns.replace("XsecJt", "XsecJ0")
+    return _rows(table, "PropSetID", columns.split())
 
 
 def _member_axes(direction: np.ndarray) -> np.ndarray:
@@ -163,7 +257,7 @@ def _section_axes(deck: InputFile, members: InputTable, k: int, axes: np.ndarray
     return _look_up(cosines, int(value), "COSMID", deck, row.numbers_of_lines[0]).reshape(3, 3).T
 
 
-def _joint_masses(deck: InputFile, position: dict[int, np.ndarray]) -> Iterator[RigidBody]:
+def _joint_masses(deck: InputFile, position: dict[int, np.ndarray]) -> Iterator[AttachedMass]:
     """Yield the concentrated masses. The inertia is about their centre, MCG from the joint."""
     if deck.integer("NCmass", 0) == 0:
         return
@@ -173,13 +267,15 @@ def _joint_masses(deck: InputFile, position: dict[int, np.ndarray]) -> Iterator[
     rows = zip(table.numbers_of_lines, table.integers("CMJointID"), *columns, strict=True)
     for line, joint, mass, xx, yy, zz, xy, xz, yz, *offset in rows:
         inertia = np.array([[xx, xy, xz], [xy, yy, yz], [xz, yz, zz]])
-        centre = _look_up(position, joint, "JointID", deck, line) + offset
-        yield RigidBody(mass=mass, centre=centre, inertia=inertia)
+        anchor = _look_up(position, joint, "JointID", deck, line)
+        yield AttachedMass(anchor, RigidBody(mass=mass, centre=anchor + offset, inertia=inertia))
 
 
-def _describe(body: RigidBody) -> list[tuple[str, str]]:
+def _describe(subdyn: SubDyn) -> list[tuple[str, str]]:
+    body, hull = subdyn
     centre = ", ".join(f"{v:.4g}" for v in body.centre)
-    return [("substructure", f"{body.mass:.6g} kg, centre ({centre}) m, as a rigid body")]
+    kind = f"elastic, {len(hull.frame.beams)} members" if hull.modes else "rigid"
+    return [("substructure", f"{body.mass:.6g} kg, centre ({centre}) m, {kind}")]
 
 
 SUBDYN = Format(

@@ -27,7 +27,7 @@ from fowtio.openfast.forms import FORMS, form
 from fowtio.openfast.input_files import MAIN, STRUCTURAL_CHANNELS
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.rigid_body import RigidBody, joined
-from model.hydro.strip.members import ballast_body
+from model.hydro.strip.members import ballast_slices
 from model.mooring.system import mooring_state
 
 ED, AERO, INFLOW, SERVO, HYDRO, SEA = (
@@ -168,9 +168,9 @@ def set_hydrodynamics(run: RunInput, deck: Deck) -> None:
         bodies = source.integer("NBody")
         rows = 6 * bodies if source.integer("NBodyMod") == 1 else 6
         text = set_matrix(text, "AddBQuad", np.zeros((rows, 6 * bodies)))
-    if ballast := ballast_body(deck.hydrodyn.fillings, deck.density):
+    if ballast := ballast_slices(deck.hydrodyn.fillings, deck.density):
         text = set_table(text, "NFillGroups", [])  # HydroDyn linearises filled members wrongly
-        run.set(ED, _platform_values(joined([deck.elastodyn.own_structure.platform, ballast])))
+        run.set(ED, _platform_values(joined([deck.elastodyn.own_structure.platform, *ballast])))
     members = source.table("NMembers")
     flags = members.column("PropPot") if members.rows else []
     only_drag = flags and all("t" in f.lower() for f in flags) and not source.integer("NMGDepths")

@@ -29,6 +29,7 @@ from fowtio.study.building.parts import (
     missing_inputs,
     mooring_format,
     study_additional,
+    study_hull,
     study_hydro,
     study_members,
     study_mooring,
@@ -137,6 +138,7 @@ def _read(study: Study) -> Model:
     values: dict[str, Any] = _of_deck(deck) if deck else {"dofs": _common_dofs(files, turbine)}
     members = study_members(study, deck)
     values["drag"] = drag_members(members, (deck or hydro).density)
+    values["hull"], hull_notes = study_hull(study, deck)
     try:
         model = _floater(study, turbine, values | {"hydro": hydro, "mooring": mooring})
     except CheckError as error:
@@ -147,7 +149,7 @@ def _read(study: Study) -> Model:
     model, turbine_notes = with_turbine(model, study, as_read, turbine, files)
     model, qtf_notes = _with_second_order(model, study, deck)
     cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
-    notes = (*case_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
+    notes = (*case_notes, *hull_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
     source = Source(
         study=study, deck=as_read, members=members, original=model, load_cases=cases, notes=notes
     )

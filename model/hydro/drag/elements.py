@@ -22,6 +22,7 @@ from scipy.special import erf, erfc
 
 from model.conventions import freeze, frozen, point_motion
 from model.describe import brief_repr
+from model.dynamics.dofs import PLATFORM, Body
 
 # quadrature over the direction of the velocity
 _ANGLES = (np.arange(12) + 0.5) * np.pi / 12
@@ -218,8 +219,8 @@ def _projections(covariance: NDArray, mean: NDArray) -> tuple[NDArray, NDArray, 
     return n, (mean[..., None] * n).sum(axis=-2), width
 
 
-def steady_drag(members: DragMembers, velocity: NDArray) -> NDArray:
-    """Return the force (6) on a body at rest in a steady flow.
+def steady_drag(members: DragMembers, velocity: NDArray, body: Body = PLATFORM) -> NDArray:
+    """Return the force on a body at rest in a steady flow.
 
     Parameters
     ----------
@@ -228,14 +229,14 @@ def steady_drag(members: DragMembers, velocity: NDArray) -> NDArray:
 
     Returns
     -------
-    (6,) array
-        [N, N m]
+    (d,) array
+        On the degrees of freedom of the body [N, N m].
     """
     directions = resisted_directions(members)
     along = np.einsum("sak,sk->sa", directions, velocity) * (members.cutoff == 0)[:, None]
     speed = np.linalg.norm(along, axis=1) + members.one_sided * along[:, 0]
     force = members.factors * speed[:, None] * along
-    return np.einsum("sai,sa->i", element_motion(members, directions), force)
+    return np.einsum("sai,sa->i", directions @ body.displacement(members.position), force)
 
 
 def linear_drag(

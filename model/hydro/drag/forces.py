@@ -345,6 +345,33 @@ class _CubicDrag(LinearisedForce):
 
 
 @dataclass(frozen=True, eq=False)
+class DragCoefficients(Force):
+    """No force, but its result is the coefficients of a Morison drag, for loads in members."""
+
+    drag: MorisonDrag
+    dofs: Dofs = PLATFORM.dofs
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "name", f"coefficients of {self.drag.name}")
+
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
+        """Return the coefficients, which are evaluated once drag and moorings have converged."""
+        return _Coefficients(self.drag.linearise(position, excitation))
+
+
+@dataclass(frozen=True, eq=False)
+class _Coefficients(LinearisedForce):
+    drag: LinearisedForce
+    stage = 3
+
+    def terms(self, coefficients: np.ndarray) -> LinearTerms:
+        return LinearTerms()
+
+    def update(self, motion: Motion, coefficients: np.ndarray | None) -> np.ndarray:
+        return self.drag.update(motion, coefficients)
+
+
+@dataclass(frozen=True, eq=False)
 class MeanDrag(Force):
     """The mean drag of the oscillating relative velocity, in a current or on one-sided plates."""
 

@@ -28,6 +28,8 @@ from model.hydro.strip.shape import MemberShape, between, buoyancy
 _STRIPS = 6  # per length scale, with two Gauss points each: short waves act near the surface
 _GAUSS = 0.5 + np.array([-0.5, 0.5]) / np.sqrt(3)
 _VOLUME_RTOL = 0.15  # members that differ more from the displaced volume are not the whole hull
+_ON_AXIS = 0.01  # of the length of a member
+_NO_NODES = np.zeros((0, 3))
 _UPRIGHT = 0.999  # minimum cosine of the tilt of a column that scatters waves
 # Ca of a rectangle over the ratio of its sides across and along the flow (DNV-RP-C205, table D-1)
 _SIDE_RATIO = np.array([0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0])
@@ -47,17 +49,21 @@ class _InertiaElements(NamedTuple):
 
 
 def inertia_elements(
-    members: Members, density: float, gravity: float, length_scale: float | None = None
+    members: Members,
+    density: float,
+    gravity: float,
+    length_scale: float | None = None,
+    nodes: NDArray = _NO_NODES,
 ) -> InertiaElements | None:
     """Return the elements of the wetted members outside the potential flow, if there are any.
 
     The density is in kg/m³ and gravity in m/s². Strips are at most a sixth of the length scale [m]
-    long, by default that of the members.
+    long, by default that of the members. They also end at those `nodes` (n, 3) that lie on an axis.
     """
     if not (floating := members.floating):
         return None
     joints = [j for j in members.joints if j.position[2] <= 0 and j.outward(2).any()]
-    strips = [_wetted(m, length_scale or members.length_scale) for m in floating]
+    strips = [_wetted(m, length_scale or members.length_scale, nodes) for m in floating]
     elements = _joined([*strips, *map(_joint, joints)])
     buoyant = [part for m in floating if m.buoyancy.any() for part in _buoyant(m)]
     volume, centre, stiffness = buoyancy(buoyant, density=density, gravity=gravity)
@@ -130,12 +136,17 @@ def _joined(parts: Iterable[_InertiaElements]) -> _InertiaElements:
     return _InertiaElements(*map(np.concatenate, zip(empty, *parts, strict=True)))
 
 
-def _wetted(member: StripMember, length_scale: float) -> _InertiaElements:
+def _wetted(
+    member: StripMember, length_scale: float, nodes: NDArray = _NO_NODES
+) -> _InertiaElements:
     wet = member.fraction_below(0.0)
     count = int(np.ceil(wet * member.length * _STRIPS / length_scale))
-    step = wet / max(count, 1)
-    along = step * (np.arange(count)[:, None] + _GAUSS).ravel()
-    return _strips(member, along, np.full(2 * count, step * member.length / 2))
+    *across, along = member.frame @ (nodes - member.start).T / member.length
+    inner = (np.hypot(*across) < _ON_AXIS) & (along > _ON_AXIS) & (along < wet - _ON_AXIS)
+    edges = np.union1d(np.linspace(0.0, wet, count + 1), along[inner])
+    step = np.diff(edges)
+    along = (edges[:-1, None] + step[:, None] * _GAUSS).ravel()
+    return _strips(member, along, step.repeat(2) * member.length / 2)
 
 
 def _strips(member: StripMember, along: NDArray, length: NDArray) -> _InertiaElements:

@@ -5,7 +5,7 @@ The coefficients have the definitions of OpenFAST's HydroDyn.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 
@@ -14,6 +14,9 @@ from numpy.typing import NDArray
 
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.strip.shape import MemberShape, Solids
+
+_NODES, _WEIGHTS = np.polynomial.legendre.leggauss(6)  # slices that resolve loads along a member
+_ALONG = (_NODES + 1) / 2
 
 
 @dataclass(frozen=True)
@@ -176,37 +179,44 @@ class Filling:
     density: float | None
 
 
-def ballast_body(fillings: Sequence[Filling], density: float) -> RigidBody | None:
-    """Return the fluid in filled members, if there is any, for a sea of a density [kg/m³]."""
-    moments = np.zeros((4, 4))
+def ballast_slices(fillings: Sequence[Filling], density: float) -> list[RigidBody]:
+    """Return the fluid in filled members, in thin slices, for a sea of a density [kg/m³]."""
+    slices = []
     for filling in (f for f in fillings if f.tanks):
-        full = np.array([tank.fraction_below(filling.level) for tank in filling.tanks])
-        volume = Solids(filling.tanks).moments(0.0, full).sum(axis=0)
-        moments += volume * (density if filling.density is None else filling.density)
-    return _body(moments)
+        tanks = Solids(filling.tanks)
+        full = np.array([[tank.fraction_below(filling.level)] for tank in filling.tanks])
+        thickness = tanks.length[:, None] * full * _WEIGHTS / 2
+        fluid = density if filling.density is None else filling.density
+        moments = fluid * thickness[..., None, None] * tanks.sections(full * _ALONG)
+        slices += list(moments.reshape(-1, 4, 4))
+    return bodies_of(slices)
 
 
-def growth_body(members: Members) -> RigidBody | None:
+def growth_slices(members: Members) -> list[RigidBody]:
     """Return the marine growth on the sides and ends of members outside the potential flow."""
-    moments = np.zeros((4, 4))
-    nodes, weights = np.polynomial.legendre.leggauss(3)
-    along = (nodes + 1) / 2
+    slices = []
     for m in (m for m in members.segments if m.growth.any() and not m.potential):
-        outer, inner = Solids([m, m.resized(m.size - 2 * m.growth[:, None])]).sections(along[None])
-        density = np.interp(along, [0, 1], m.growth_density)
-        moments += np.tensordot(m.length * weights / 2 * density, outer - inner, axes=1)
+        clean = m.resized(m.size - 2 * m.growth[:, None])
+        outer, inner = Solids([m, clean]).sections(_ALONG[None])
+        mass = m.length * _WEIGHTS / 2 * np.interp(_ALONG, [0, 1], m.growth_density)
+        slices += list(mass[:, None, None] * (outer - inner))
     for joint in members.joints:
         (m, end), point = joint.ends[0], np.append(joint.position, 1.0)
         if (per_area := m.growth[end] * m.growth_density[end]) and (disk := joint.outward(4)).any():
             size = np.linalg.norm(disk)
-            moments += per_area * np.linalg.norm(joint.outward(2)) * np.outer(point, point)
-            moments[:3, :3] += per_area / 4 * (size * np.eye(3) - np.outer(disk, disk) / size)
-    return _body(moments)
+            moments = np.linalg.norm(joint.outward(2)) * np.outer(point, point)
+            moments[:3, :3] += (size * np.eye(3) - np.outer(disk, disk) / size) / 4
+            slices.append(per_area * moments)
+    return bodies_of(slices)
 
 
-def _body(moments: NDArray) -> RigidBody | None:
-    if not (mass := float(moments[3, 3])) > 0:
-        return None
-    centre = moments[:3, 3] / mass
-    second = moments[:3, :3] - mass * np.outer(centre, centre)
-    return RigidBody(mass=mass, centre=centre, inertia=np.trace(second) * np.eye(3) - second)
+def bodies_of(moments: Iterable[NDArray]) -> list[RigidBody]:
+    """Return the bodies with some moments (4, 4) of mass, without the empty ones."""
+    bodies = []
+    for moment in (moment for moment in moments if moment[3, 3] > 0):
+        mass = float(moment[3, 3])
+        centre = moment[:3, 3] / mass
+        second = moment[:3, :3] - mass * np.outer(centre, centre)
+        inertia = np.trace(second) * np.eye(3) - second
+        bodies.append(RigidBody(mass=mass, centre=centre, inertia=inertia))
+    return bodies

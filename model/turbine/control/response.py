@@ -81,6 +81,12 @@ class NacelleMotion:
         known = dict(zip(self.dofs, values, strict=True))
         return np.array([known.get(dof, np.zeros(3)) for dof in dofs]).reshape(-1, 3).T
 
+    def transformed(self, dofs: tuple[str, ...], motion: NDArray) -> NacelleMotion:
+        """Return it per unit of r other degrees of freedom, which cause the motions (q, r)."""
+        rows = {name: getattr(self, name) for name in ("along", "pitch", "blades", "facing", "slip")}
+        moved = {name: row @ motion for name, row in rows.items() if row is not None}
+        return replace(self, dofs=dofs, **moved)
+
     def sensors(self, omega: NDArray, dofs: Sequence[str]) -> NDArray:
         """Return the rates (n, 3, r) of the `rows` per unit displacement, including `facing`."""
         out = 1j * omega[:, None, None] * self.rows(dofs)
@@ -190,9 +196,7 @@ def _linear_loop(plant: NDArray, controller: NDArray) -> NDArray:
 def mounted_response(response: RotorResponse, frame: Frame) -> RotorResponse:
     """Return the response of a rotor, given in the turbine's frame, to the platform's motions."""
     nacelle = response.nacelle
-    motion = frame.motion(nacelle.dofs)
-    rows = {name: getattr(nacelle, name) @ motion for name in ("along", "pitch", "blades")}
-    return replace(response, nacelle=replace(nacelle, **rows))
+    return replace(response, nacelle=nacelle.transformed(nacelle.dofs, frame.motion(nacelle.dofs)))
 
 
 def turbine_with_signals(

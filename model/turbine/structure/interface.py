@@ -18,6 +18,7 @@ from model.environment.wind import WindState
 from model.environment.wind_grid import WindGrid
 from model.turbine.structure.channels import TurbineChannels, matrix_loads
 from model.turbine.structure.frame import with_platform
+from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS
 from model.turbine.structure.loads import LinearLoads
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 
@@ -113,6 +114,11 @@ class LinearTurbine(ABC):
     def dofs(self) -> tuple[str, ...]:
         """The q degrees of freedom."""
         return self.matrices.dofs
+
+    @property
+    def turning_dofs(self) -> tuple[str, ...]:
+        """Those of yaw bearing, drivetrain and rotor, which have gyroscopic and lagging loads."""
+        return tuple(dof for dof in self.dofs if dof not in RIGID_ROTOR_DOFS)
 
     @property
     def wind_forces(self) -> NDArray:

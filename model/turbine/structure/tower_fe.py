@@ -20,6 +20,7 @@ from numpy.typing import ArrayLike, NDArray
 from scipy.integrate import cumulative_trapezoid
 from scipy.linalg import eigh
 
+from model.beam import bending_shapes
 from model.conventions import freeze, point_motion
 from model.dynamics.rigid_body import RigidBody
 from model.turbine.structure.matrices import structural_matrices
@@ -282,7 +283,7 @@ def _plane_matrices(
     """
     h = tower.length / elements
     xi, weight = (_GAUSS[0] + 1) / 2, _GAUSS[1] / 2 * h
-    shape, slope, curvature = _hermite(xi, h)
+    shape, slope, curvature = bending_shapes(xi, h)
     station = (np.arange(elements)[:, None] + xi) / elements
     density = np.interp(station, tower.station, tower.mass_density)
     above = carried + _mass_above(tower, station)
@@ -302,32 +303,6 @@ def _plane_matrices(
     for total, part in zip(out, local, strict=True):
         np.add.at(total, (index[:, :, None], index[:, None, :]), part)
     return out[0], out[1], out[2]
-
-
-def _hermite(xi: NDArray, h: float) -> tuple[NDArray, NDArray, NDArray]:
-    """Return cubic shapes (g, 4), slope and curvature at xi (g) of an element of length h [m]."""
-    shape = np.stack(
-        [
-            1 - 3 * xi**2 + 2 * xi**3,
-            h * (xi - 2 * xi**2 + xi**3),
-            3 * xi**2 - 2 * xi**3,
-            h * (xi**3 - xi**2),
-        ],
-        axis=1,
-    )
-    slope = np.stack(
-        [
-            (6 * xi**2 - 6 * xi) / h,
-            1 - 4 * xi + 3 * xi**2,
-            (6 * xi - 6 * xi**2) / h,
-            3 * xi**2 - 2 * xi,
-        ],
-        axis=1,
-    )
-    curvature = np.stack(
-        [(12 * xi - 6) / h**2, (6 * xi - 4) / h, (6 - 12 * xi) / h**2, (6 * xi - 2) / h], axis=1
-    )
-    return shape, slope, curvature
 
 
 def _mass_above(tower: Tower, station: NDArray) -> NDArray:

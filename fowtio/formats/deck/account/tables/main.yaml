@@ -45,10 +45,6 @@ rows:
   text: AeroDyn 14, AeroDisk and external loads are not read. Without a rotor performance table,
     all aerodynamic loads are missing.
 - not_modelled: CompSub
-  when: x == 1
-  text: The substructure is rigid. Its elastic modes are missing, and the tower frequencies are too
-    high unless it is much stiffer than the tower.
-- not_modelled: CompSub
   when: x > 1
   text: ExtPtfm is refused.
 - not_modelled: CompMooring

@@ -1,21 +1,31 @@
 title: SubDyn
 part: platform
 rows:
-- no_effect: Echo SumPrint SSSum SDSum OutCBModes OutFEMModes OutCOSM OutAll OutSwtch TabDelim OutDec OutFmt
-    OutSFmt NMOutputs
+- no_effect: Echo SumPrint SSSum SDSum OutCBModes OutFEMModes OutCOSM OutSwtch TabDelim OutDec OutFmt OutSFmt
   text: Output option.
-- {no_effect: MemberID NOutCnt NodeCnt *, table: NOutCnt, text: Output option.}
+- {used: OutAll NMOutputs, optional: true, text: It selects the section loads of an elastic hull.}
+- {no_effect: MemberID NOutCnt NodeCnt *, table: NOutCnt, text: It selects the section loads of an elastic hull.}
 - no_effect: SDdeltaT IntMethod
   text: Option of the time integration.
 - no_effect: RB{Surge,Sway,Heave,Roll,Pitch,Yaw}
   text: Initial condition.
-- not_modelled: SttcSolve GuyanLoadCorrection ExtraMoment FEMMod CBMod Nmodes JDampings YoungE
-    ShearG XsecAs{x,y} XsecJt CtrlChannel NSpringPropSets NInterf IJointID TPID
-    Itf{T,R}D{X,Y,Z}ss
-  of: CompSub
+- not_modelled: SttcSolve
+  when: x and Nmodes == 0
+  minor: true
+  text: Without modes the hull is rigid, so its static deflection and its section loads are missing.
+- no_effect: SttcSolve GuyanLoadCorrection ExtraMoment
+  text: The section loads of an elastic hull always include the static response of all modes.
+- no_effect: TPID Itf{T,R}D{X,Y,Z}ss
+  text: All interface joints move with the tower base.
+- not_modelled: MType
+  when: Nmodes != 0 and (x == 2 or x == 5)
+  also: true
+  text: Cables and springs have no stiffness in the elastic hull.
+- not_modelled: CtrlChannel NSpringPropSets
+  of: MType
 - not_modelled: PropSetID k11 *
   table: k11
-  of: CompSub
+  of: MType
 - not_modelled: GuyanDampMod
   neutral: 0
   text: This damping of the platform motions is missing.
@@ -31,11 +41,10 @@ rows:
   of: JointType
 - not_modelled: RJointID Rct{T,R}D{X,Y,Z}ss SSIfile
   of: NReact
-- no_effect: MemberID
-  text: Label.
-- used: NDiv NJoints JointID Joint{X,Y,Z}ss NMembers MJointID{1,2} MPropSetID{1,2} MType NCmass CMJointID JMass
+- used: FEMMod CBMod Nmodes JDampings NInterf IJointID MemberID NDiv
+    NJoints JointID Joint{X,Y,Z}ss NMembers MJointID{1,2} MPropSetID{1,2} MType NCmass CMJointID JMass
     JM{XX,YY,ZZ,XY,XZ,YZ} MCG{X,Y,Z}
-- used: NPropSets{,Cyl,Rec,BC,BR} N{X,Cable,Rigid}PropSets PropSetID MatDens Xsec{D,T,Sa,Sb,A}
-    XsecJ{xx,yy,0} EA T0 MSpin COSMID MSpin/COSMID NCOSMs COSM{1,2,3}{1,2,3}
+- used: NPropSets{,Cyl,Rec,BC,BR} N{X,Cable,Rigid}PropSets PropSetID YoungE ShearG MatDens
+    Xsec{D,T,Sa,Sb,A,Asx,Asy} XsecJ{xx,yy,0,t} EA T0 MSpin COSMID MSpin/COSMID NCOSMs COSM{1,2,3}{1,2,3}
   optional: true
   text: It acts if a member has this type of section.

@@ -1,0 +1,1 @@
+"""An elastic hull: its beam frame, its modes, and the loads and stresses in its members."""

@@ -1,0 +1,259 @@
+"""An elastic hull as a value, and its reduction to modes about the mean axes.
+
+The six platform motions are those of the mean axes: the rigid motion that is nearest to the
+displacement of the hull, weighted by its mass and added mass. Everything that is known of the rigid
+hull therefore remains valid for them, and the modes add the deformation. A load of which only the
+resultant is known does no work on a mode. It is thus distributed as mass and added mass are.
+
+References
+----------
+L. Meirovitch and I. Tuzcu, Unified theory for the dynamics and control of maneuvering flexible
+aircraft, AIAA Journal 42 (2004) 714-727, on mean axes.
+R. R. Craig and A. J. Kurdila, Fundamentals of Structural Dynamics, Wiley 2006, chapter 17, on free
+modes with attachment modes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import NamedTuple
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+from scipy.linalg import eigh
+
+from model.describe import brief_repr
+from model.dynamics.dofs import PLATFORM, Dofs
+from model.dynamics.rigid_body import RigidBody
+from model.hull.frame import BeamFrame, Fields, rigid_motion
+from model.hull.strips import hydrostatic_elements, wave_elements
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.hydro.strip.members import Members
+from model.mooring.system import MooringSystem, mooring_state
+
+DEFAULT_MODES = 15  # resolves the first six modes of a semisubmersible within 1 %
+COMPONENTS = ("FKxe", "FKye", "FKze", "MKxe", "MKye", "MKze")
+"""The loads in a section, as SubDyn names them."""
+_DEPENDENT = 1e-9  # of the strain energy of a shape, below which the others already span it
+
+
+class AttachedMass(NamedTuple):
+    """A body that is fixed to the section of the frame nearest to an anchor (3,) [m]."""
+
+    anchor: NDArray
+    body: RigidBody
+
+
+class PotentialBody(NamedTuple):
+    """The coefficients, about the origin, of one of several bodies; and its anchor (3,) [m]."""
+
+    anchor: NDArray
+    hydro: HydroCoefficients
+
+
+class SectionLoad(NamedTuple):
+    """One of the `COMPONENTS`, by its index, at the node nearest to a fraction of a beam."""
+
+    name: str
+    beam: str
+    along: float
+    component: int
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class ElasticHull:
+    """The structure of a hull, and the places where its masses and the water act on it.
+
+    The rigid hull already has the resultants of all these loads.
+
+    Attributes
+    ----------
+    masses : tuple of AttachedMass
+        Beside that of the beams.
+    members : Members
+        Those in the potential flow give an estimate of its distribution, unless there are `bodies`.
+    modes : int
+        Largest number of modes; six of them are the static deflections under the tower base.
+    outputs : tuple of SectionLoad
+        Those that are standard channels.
+    """
+
+    frame: BeamFrame
+    masses: tuple[AttachedMass, ...] = ()
+    members: Members = Members()
+    bodies: tuple[PotentialBody, ...] = ()
+    modes: int = DEFAULT_MODES
+    outputs: tuple[SectionLoad, ...] = ()
+
+    __repr__ = brief_repr
+
+
+def end_loads(frame: BeamFrame) -> tuple[SectionLoad, ...]:
+    """Return the loads at both ends of every beam, named as by SubDyn's OutAll: M7J1FKze."""
+    return tuple(
+        SectionLoad(f"M{beam.name}J{end + 1}{name}", beam.name, end, component)
+        for beam in frame.beams
+        if np.isfinite(beam.sections[0].rigidity).all()
+        for end in (0, 1)
+        for component, name in enumerate(COMPONENTS)
+    )
+
+
+@dataclass(frozen=True, eq=False)
+class Deformations:
+    """A `Body` with the six platform motions and r fields, less their rigid parts (6, r)."""
+
+    dofs: Dofs
+    fields: Fields
+    rigid: NDArray
+
+    def motion(self, points: ArrayLike, anchors: ArrayLike | None = None) -> NDArray:
+        """Return translation and rotation (p, 6, 6 + r) of points; see `Fields.at`."""
+        of_axes = rigid_motion(np.reshape(points, (-1, 3)))
+        return np.dstack([of_axes, self.fields.at(points, anchors) - of_axes @ self.rigid])
+
+    def displacement(self, points: ArrayLike) -> NDArray:
+        """Return the translation (p, 3, 6 + r) of points (p, 3)."""
+        return self.motion(points)[:, :3]
+
+    @property
+    def base(self) -> NDArray:
+        """Motion (6, r) of the tower base, as a rigid motion about the origin."""
+        return -self.rigid
+
+
+class HullModes:
+    """The k modes of an elastic hull in its water and on its moorings.
+
+    Attributes
+    ----------
+    dofs : tuple of str
+        "hull1" and so on; each has a largest displacement of 1 m.
+    body : Deformations
+        Of the platform motions and the modes.
+    stiffness, damping : (k, k) array
+        Of the structure.
+    points, anchors, mass : (p, 3), (p, 3), (p, 6, 6) array
+        All masses and added masses, each about its point.
+    weight : (p,) array
+        Of these [N].
+    in_waves, in_still_water : InertiaElements or None
+        See `model.hull.strips`.
+    lines : MooringSystem or None
+        The moorings, with each of their f `fairleads` (f, 3) on a floater of its own.
+
+    Raises
+    ------
+    ValueError
+        A member is not connected to the tower base.
+    """
+
+    def __init__(self, hull: ElasticHull, hydro: HydroCoefficients, mooring: MooringSystem | None):
+        self.hull = hull
+        self.hydro = hydro
+        mesh = hull.frame.mesh
+        self.in_waves = wave_elements(hull.members, hydro, mesh.nodes, estimate=not hull.bodies)
+        self.in_still_water = hydrostatic_elements(
+            hull.members, hydro, mesh.nodes, estimate=not hull.bodies
+        )
+        self.lines, self.fairleads = _with_separate_fairleads(mooring)
+        self._collect_masses()
+
+        motion = mesh.unit.at(self.points, self.anchors)
+        dry = self.weight > 0
+        damping = mesh.damping(work(motion[dry], self.mass[dry] @ motion[dry]))
+        rigid = self._rigid_part(mesh.unit)
+        relative = motion - rigid_motion(self.points) @ rigid
+        shapes = _reduced(work(relative, self.mass @ relative), mesh.stiffness, rigid, hull.modes)
+
+        self.dofs = tuple(f"hull{k + 1}" for k in range(shapes.shape[1]))
+        displacement = (relative @ shapes)[:, :3].reshape(3 * len(relative), -1)
+        self.shapes = shapes / displacement[np.abs(displacement).argmax(axis=0)].diagonal()
+        self.stiffness = self.shapes.T @ mesh.stiffness @ self.shapes
+        self.damping = self.shapes.T @ damping @ self.shapes
+        self.body = self.with_influence(())
+
+    def _collect_masses(self) -> None:
+        """Set the `points` with their `anchors`, `mass` and `weight`."""
+        of_beams = (AttachedMass(body.centre, body) for body in self.hull.frame.mesh.masses())
+        anchors, bodies = zip(*of_beams, *self.hull.masses, strict=True)
+        mass = np.zeros((len(bodies), 6, 6))
+        mass[:, :3, :3] = np.multiply.outer([body.mass for body in bodies], np.eye(3))
+        mass[:, 3:, 3:] = [body.inertia for body in bodies]
+        groups = [([body.centre for body in bodies], anchors, mass)]
+        if strips := self.in_waves:
+            groups.append((strips.position, strips.position, _translational(strips.added_mass)))
+        for anchor, body in self.hull.bodies:
+            groups.append(([np.zeros(3)], [anchor], [infinite_added_mass(body)]))
+        self.points, self.anchors, self.mass = map(np.concatenate, zip(*groups, strict=True))
+        self.weight = self.hydro.gravity * np.pad(mass[:, 0, 0], (0, len(self.mass) - len(mass)))
+
+    def _rigid_part(self, fields: Fields) -> NDArray:
+        """Return the motion (6, r) of the mean axes in some fields.
+
+        The nonlinear moorings act on these axes. Stiff tendons must find their fairleads there, so
+        a fairlead counts as the mass that resists a wave as much as its lines do.
+        """
+        points, anchors, weights = self.points, self.anchors, self.mass
+        if self.lines is not None:
+            count = len(self.fairleads)
+            stiffness = mooring_state(self.lines, np.zeros(6 * count)).stiffness
+            own = np.einsum("fifj->fij", stiffness.reshape(count, 6, count, 6))[:, :3, :3]
+            weights = np.vstack([weights, _translational(own) / self.hydro.frequency_scale**2])
+            points, anchors = (np.vstack([p, self.fairleads]) for p in (points, anchors))
+        momentum = weights @ rigid_motion(points)
+        total = work(momentum, rigid_motion(points))
+        return np.linalg.solve(total, work(momentum, fields.at(points, anchors)))
+
+    def with_influence(self, loads: Sequence[SectionLoad]) -> Deformations:
+        """Return the modes, followed by the influence fields of some section loads."""
+        frame, at_ends = self.hull.frame, []
+        counts = {beam.name: len(beam.sections) for beam in frame.beams}
+        for load in loads:
+            node = round(load.along * counts[load.beam])
+            last = node == counts[load.beam]
+            at_ends.append((frame.mesh.first[load.beam] + node - last, 6 * last + load.component))
+        fields = frame.mesh.influence(self.shapes, at_ends)
+        dofs = (*PLATFORM.dofs, *self.dofs, *(load.name for load in loads))
+        return Deformations(dofs, fields, self._rigid_part(fields))
+
+
+def work(motion: NDArray, loads: NDArray) -> NDArray:
+    """Return the work (r, s) of loads (p, c, s) on the motions (p, c, r) of their points."""
+    return np.tensordot(motion, loads, ((0, 1), (0, 1)))
+
+
+def _translational(matrices: NDArray) -> NDArray:
+    return np.pad(matrices, [(0, 0), (0, 3), (0, 3)])
+
+
+def _with_separate_fairleads(
+    mooring: MooringSystem | None,
+) -> tuple[MooringSystem | None, NDArray]:
+    """Return moorings in which each fairlead moves on its own, and the fairleads (f, 3)."""
+    if mooring is None or not len(held := mooring.points["vessel"]):
+        return None, np.zeros((0, 3))
+    separate = replace(
+        mooring,
+        point_floater=np.isin(np.arange(len(mooring.position)), held).cumsum().clip(1) - 1,
+        floater_origin=mooring.floater_origin.repeat(len(held), axis=0),
+        floater_heading=np.zeros(len(held)),
+    )
+    return separate, mooring.position[held]
+
+
+def _reduced(mass: NDArray, stiffness: NDArray, rigid: NDArray, count: int) -> NDArray:
+    """Return at most `count` orthogonal shapes (d, k), in ascending order of frequency.
+
+    They span the lowest modes of the free hull, and its static deflections under the six loads of
+    the tower base. The flexibility that the tower meets is therefore exact.
+    """
+    free = eigh(mass, stiffness)[1][:, ::-1][:, : max(count - 6, 0)]
+    static = np.linalg.solve(stiffness, rigid.T)
+    energy = np.einsum("ij,ji->i", rigid, static)
+    basis = np.hstack([free, static / np.sqrt(np.where(energy > 0, energy, np.inf))])
+    energy, directions = eigh(basis.T @ stiffness @ basis)
+    independent = energy > _DEPENDENT
+    basis = basis @ directions[:, independent] / np.sqrt(energy[independent])
+    return basis @ eigh(basis.T @ mass @ basis)[1][:, ::-1]

@@ -1,0 +1,259 @@
+"""A frame of Timoshenko beams and rigid links by finite elements, clamped at the tower base.
+
+A field is a displacement of the whole frame. Mode shapes are fields, and so is the influence field
+of a section load: by Betti's theorem, the work of any loads on it is the section load that they
+cause (Müller-Breslau's principle). It jumps at its section, so it is exact in statics however the
+loads are distributed and however long the elements are.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import pairwise
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+from scipy.linalg import eigh
+from scipy.sparse import coo_array
+from scipy.sparse.csgraph import connected_components
+
+from model.beam import SHEAR_STRAIN, bending_shapes
+from model.conventions import point_motion
+from model.describe import brief_repr
+from model.dynamics.rigid_body import RigidBody
+from model.hull.sections import BeamSection
+
+_NODES, _WEIGHTS = np.polynomial.legendre.leggauss(4)  # exact for the mass of cubic shapes
+_ALONG = (_NODES + 1) / 2
+_AT_NODE = 0.002  # of the length of an element; the joints of two input files differ by rounding
+# For bending along x and y: the nodal values of `bending_shapes` among the twelve, and the sign of
+# the rotation, which is about y and -x.
+_PLANES = ([0, 4, 6, 10], 1.0), ([1, 3, 7, 9], -1.0)
+
+
+@dataclass(frozen=True, eq=False)
+class Beam:
+    """A straight member or rigid link between two joints.
+
+    Attributes
+    ----------
+    joints : (int, int)
+        Indices of start and end.
+    axes : (3, 3) array
+        The local x, y and z as rows; z runs from start to end.
+    sections : tuple of BeamSection
+        One for each of its elements, which are equally long.
+    """
+
+    name: str
+    joints: tuple[int, int]
+    axes: NDArray
+    sections: tuple[BeamSection, ...]
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class BeamFrame:
+    """The structure of a hull.
+
+    Attributes
+    ----------
+    joints : (j, 3) array
+        [m]
+    base : tuple of int
+        The joints that move with the tower base.
+    damping : tuple of float
+        Damping ratios of the clamped modes in air; the last one applies to all higher modes.
+    """
+
+    joints: NDArray
+    beams: tuple[Beam, ...]
+    base: tuple[int, ...]
+    damping: tuple[float, ...] = (0.01,)
+
+    __repr__ = brief_repr
+
+    @cached_property
+    def mesh(self) -> FrameMesh:
+        """The finite elements; ValueError if a member is not connected to the tower base."""
+        return FrameMesh(self)
+
+
+@dataclass(frozen=True, eq=False)
+class Fields:
+    """r fields, by the motions (e, 12, r) of both ends of each element in its own axes.
+
+    The `nodal` motions are those of the nodes; those `inside` the element differ by any jump.
+    """
+
+    mesh: FrameMesh
+    nodal: NDArray
+    inside: NDArray
+
+    def combined(self, factors: NDArray) -> Fields:
+        """Return s linear combinations (r, s) of the fields."""
+        return Fields(self.mesh, self.nodal @ factors, self.inside @ factors)
+
+    def at(self, points: ArrayLike, anchors: ArrayLike | None = None) -> NDArray:
+        """Return translation and rotation (p, 6, r) of points (p, 3).
+
+        A point is fixed to the section that is nearest to it, or to its anchor (p, 3).
+        """
+        mesh = self.mesh
+        element, xi = mesh.nearest(np.reshape(points if anchors is None else anchors, (-1, 3)))
+        at_node = np.abs(xi - 0.5) > 0.5 - _AT_NODE
+        ends = np.where(at_node[:, None, None], self.nodal[element], self.inside[element])
+        arm = np.reshape(points, (-1, 3)) - mesh.points(element, xi)
+        to_global = mesh.turn[element].mT
+        return rigid_motion(arm) @ to_global @ mesh.shapes(element, xi)[0] @ ends
+
+
+def rigid_motion(points: ArrayLike) -> NDArray:
+    """Return translation and rotation (..., 6, 6) of points (..., 3) per motion of the origin."""
+    translation = point_motion(points)
+    return np.concatenate([translation, np.zeros_like(translation) + np.eye(6)[3:]], axis=-2)
+
+
+class FrameMesh:
+    """The e elements of a frame, with d degrees of freedom that no rigid link constrains.
+
+    Attributes
+    ----------
+    nodes : (n, 3) array
+        The joints, followed by the nodes within the beams [m].
+    ends : (e, 2) int array
+    first : dict of str to int
+        Index of the first element of each beam.
+    unit : Fields
+        Of the d degrees of freedom.
+    stiffness : (d, d) array
+    """
+
+    def __init__(self, frame: BeamFrame):
+        nodes, ends, self.first = list(frame.joints), [], {}
+        for beam in frame.beams:
+            start, end = beam.joints
+            inner = np.linspace(nodes[start], nodes[end], len(beam.sections) + 1)[1:-1]
+            self.first[beam.name] = len(ends)
+            ends += pairwise([start, *range(len(nodes), len(nodes) + len(inner)), end])
+            nodes += list(inner)
+        self.frame = frame
+        self.nodes = np.array(nodes)
+        self.ends = np.array(ends)
+        self.sections = [section for beam in frame.beams for section in beam.sections]
+        self.rigidity = np.array([section.rigidity for section in self.sections])
+        self.rigid = np.isinf(self.rigidity[:, 2])
+        axes = [beam.axes for beam in frame.beams for _ in beam.sections]
+        self.turn = np.kron(np.eye(2), axes)
+        self.chord = np.diff(self.nodes[self.ends], axis=1)[:, 0]
+        self.length = np.linalg.norm(self.chord, axis=1)
+        self.rigidity[self.rigid] = 1.0  # a rigid link is never strained, so any value serves
+        self.shear = 12 * self.rigidity[:, [4, 3]] / self.rigidity[:, :2] / self.length[:, None] ** 2
+
+        values = self._constrained_motions()
+        self.unit = Fields(self, values, values)
+        self.end_loads = self._element_stiffness() @ values
+        self.stiffness = np.tensordot(values, self.end_loads, ((0, 1), (0, 1)))
+
+    def _groups(self, links: NDArray) -> NDArray:
+        """Label the nodes (n,) that some elements join, counting the tower base as a link."""
+        base = self.frame.base
+        pairs = np.vstack([self.ends[links], [(base[0], joint) for joint in base]])
+        graph = coo_array((np.ones(len(pairs)), pairs.T), shape=[len(self.nodes)] * 2)
+        return connected_components(graph, directed=False)[1]
+
+    def _constrained_motions(self) -> NDArray:
+        """Return the ends (e, 12, d) per unit motion of the first node of each rigid group."""
+        if not self.frame.base:
+            raise ValueError("it has no interface joint")
+        base = self.frame.base[0]
+        part = self._groups(np.arange(len(self.ends)))
+        if loose := [b.name for b in self.frame.beams if part[b.joints[0]] != part[base]]:
+            raise ValueError(f"no beam joins member {', '.join(loose)} to the tower base")
+        group = self._groups(self.rigid)
+        if (group[self.ends] == group[base]).all():
+            raise ValueError("rigid links hold all of its members")
+        leader = np.unique(group, return_index=True)[1][group]
+        free = np.setdiff1d(group[self.ends], group[base])
+        follows = group[self.ends][..., None] == free
+        motion = self.turn[:, None] @ rigid_motion((self.nodes - self.nodes[leader])[self.ends])
+        return np.einsum("eng,enij->enigj", follows, motion).reshape(len(self.ends), 12, -1)
+
+    def shapes(self, element: NDArray, xi: NDArray) -> tuple[NDArray, NDArray]:
+        """Return motion and strain (..., 6, 12) at fractions xi of elements, per end motion."""
+        length = self.length[element][..., None]
+        motion, strain = np.zeros((2, *xi.shape, 6, 12))
+        for axial in (2, 5):  # stretching and torsion
+            motion[..., axial, axial::6] = np.stack([1 - xi, xi], axis=-1)
+            strain[..., axial, axial::6] = [-1.0, 1.0] / length
+        for plane, (columns, sign) in enumerate(_PLANES):
+            shear = self.shear[element, plane][..., None]
+            deflection, rotation, curvature = bending_shapes(xi, length[..., 0], shear[..., 0])
+            signs = np.array([1.0, sign, 1.0, sign])
+            slip = shear / (1 + shear) * SHEAR_STRAIN * length ** np.array([-1, 0, -1, 0])
+            motion[..., plane, columns] = signs * deflection
+            motion[..., 4 - plane, columns] = sign * signs * rotation
+            strain[..., plane, columns] = signs * slip
+            strain[..., 4 - plane, columns] = sign * signs * curvature
+        return motion, strain
+
+    @property
+    def gauss_points(self) -> tuple[NDArray, NDArray]:
+        """Element and fraction (e, g) of the points that integrate along the elements."""
+        element, xi = np.meshgrid(np.arange(len(self.ends)), _ALONG, indexing="ij")
+        return element, xi
+
+    def _element_stiffness(self) -> NDArray:
+        """Return the stiffness matrices (e, 12, 12) in the axes of the elements."""
+        strain = self.shapes(*self.gauss_points)[1]
+        rigidity = self.rigidity * (self.length * ~self.rigid)[:, None]
+        return np.einsum("g,ea,egai,egaj->eij", _WEIGHTS / 2, rigidity, strain, strain)
+
+    def points(self, element: NDArray, xi: NDArray) -> NDArray:
+        """Return the points (..., 3) at fractions (...) of elements."""
+        return self.nodes[self.ends[element, 0]] + xi[..., None] * self.chord[element]
+
+    def nearest(self, points: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the element and the fraction of its length (p,) nearest to points (p, 3)."""
+        offset = points[:, None] - self.nodes[self.ends[:, 0]]
+        xi = (np.vecdot(offset, self.chord) / self.length**2).clip(0.0, 1.0)
+        element = np.linalg.norm(offset - xi[..., None] * self.chord, axis=2).argmin(axis=1)
+        return element, xi[np.arange(len(points)), element]
+
+    def masses(self) -> list[RigidBody]:
+        """Return the mass of the elements, concentrated in the `gauss_points`."""
+        points = self.points(*self.gauss_points)
+        return [
+            RigidBody(
+                mass=share * section.inertia[0],
+                centre=point,
+                inertia=share * turn[:3, :3].T * section.inertia[1:] @ turn[:3, :3],
+            )
+            for section, turn, length, own in zip(
+                self.sections, self.turn, self.length, points, strict=True
+            )
+            for share, point in zip(length * _WEIGHTS / 2, own, strict=True)
+        ]
+
+    def damping(self, mass: NDArray) -> NDArray:
+        """Return the modal damping (d, d) of the frame with a mass matrix (d, d)."""
+        squared_times, shapes = eigh(mass, self.stiffness)  # 1 / ω², and unit modal stiffness
+        ratios = np.take(self.frame.damping, np.arange(len(mass)), mode="clip")[::-1]
+        loads = self.stiffness @ shapes
+        return loads * 2 * ratios * np.sqrt(np.abs(squared_times)) @ loads.T
+
+    def influence(self, shapes: NDArray, loads: Sequence[tuple[int, int]]) -> Fields:
+        """Return the fields of shapes (d, k), followed by the influence fields of section loads.
+
+        A section load is given by its element, and by its index among the twelve loads on the
+        ends. It is the load of the part towards the end on that towards the start, so that tension
+        is positive.
+        """
+        element, index = np.reshape(loads, (-1, 2)).astype(int).T
+        sign = np.where(index < 6, -1.0, 1.0)
+        relaxed = np.linalg.solve(self.stiffness, sign * self.end_loads[element, index].T)
+        nodal = self.unit.nodal @ np.hstack([shapes, relaxed])
+        inside = nodal.copy()
+        inside[element, index, shapes.shape[1] + np.arange(len(sign))] -= sign
+        return Fields(self, nodal, inside)

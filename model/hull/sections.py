@@ -1,0 +1,96 @@
+"""Cross sections of beams, with the definitions of OpenFAST's SubDyn.
+
+The local z axis runs along the beam. Side A of a box lies along x.
+
+References
+----------
+A. Steinboeck, A. Kugi and H. A. Mang, Energy-consistent shear coefficients for beams with circular
+cross sections and radially inhomogeneous materials, Int. J. Solids Struct. 50 (2013) 1859-1868.
+G. R. Cowper, The shear coefficient in Timoshenko's beam theory, J. Appl. Mech. 33 (1966) 335-340.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+
+@dataclass(frozen=True, eq=False)
+class BeamSection:
+    """Stiffness and mass of a beam per length, in SI units.
+
+    Attributes
+    ----------
+    rigidity : (6,) array
+        G A_s along x and y, E A, E I about x and y, and G J. It is infinite in a rigid link.
+    inertia : (4,) array
+        Mass, and rotary inertia about x, y and z.
+    stress : (3,) array or None
+        Largest nominal stress of a tube per axial force, and per moment about x and y.
+    wall : float
+        Thickness of a tube.
+    """
+
+    rigidity: NDArray
+    inertia: NDArray
+    stress: NDArray | None = None
+    wall: float = 0.0
+
+
+def general_section(
+    young: float, shear: float, density: float, area: float, *geometry: float
+) -> BeamSection:
+    """Return a section with the moduli E and G; its geometry is A_sx, A_sy, I_x, I_y, I_p and J."""
+    along_x, along_y, about_x, about_y, polar, torsion = geometry
+    moduli = np.array([shear, shear, young, young, young, shear])
+    return BeamSection(
+        rigidity=moduli * [along_x, along_y, area, about_x, about_y, torsion],
+        inertia=density * np.array([area, about_x, about_y, polar]),
+    )
+
+
+def tube_section(
+    young: float, shear: float, density: float, diameter: float, wall: float
+) -> BeamSection:
+    """Return a circular section, which is solid unless the wall is positive."""
+    wall = wall if wall > 0 else diameter / 2
+    ratio = (1 - 2 * wall / diameter) ** 2  # of the inner to the outer area
+    area = np.pi / 4 * diameter**2 * (1 - ratio)
+    moment = area * diameter**2 * (1 + ratio) / 16
+    poisson = young / (2 * shear) - 1
+    hollow = 4 * ratio / (1 + ratio) ** 2 * np.polyval([4, 10, 5], poisson)
+    sheared = area * 6 * (1 + poisson) ** 2 / (np.polyval([8, 14, 7], poisson) + hollow)
+    section = general_section(
+        young, shear, density, area, sheared, sheared, moment, moment, 2 * moment, 2 * moment
+    )
+    fibre = diameter / 2 / moment
+    return replace(section, stress=np.array([1 / area, fibre, fibre]), wall=wall)
+
+
+def box_section(
+    young: float, shear: float, density: float, side_a: float, side_b: float, wall: float
+) -> BeamSection:
+    """Return a rectangular section, which is solid unless the wall is positive."""
+    outer = np.array([side_a, side_b])
+    inner = outer - 2 * wall if wall > 0 else 0 * outer
+    area = outer.prod() - inner.prod()
+    moments = (outer.prod() * outer**2 - inner.prod() * inner**2)[::-1] / 12
+    poisson = young / (2 * shear) - 1
+    if wall > 0:
+        torsion = 2 * wall * (outer - wall).prod() ** 2 / (outer - wall).sum()  # Bredt's formula
+        aspect = (outer - wall)[::-1] / (outer - wall)  # of the flanges to the webs
+        terms = np.array([120, 150, 72, 12]) + poisson * np.array([100, 135, 66, 11])
+        divisor = (np.polyval(terms, aspect) + 30 * aspect**4) / (1 + 3 * aspect) ** 2
+    else:
+        slender = outer.min() / outer.max()
+        torsion = area * outer.min() ** 2 * (1 / 3 - 0.21 * slender * (1 - slender**4 / 12))
+        divisor = np.full(2, 12 + 11 * poisson)
+    sheared = area * 10 * (1 + poisson) / divisor
+    return general_section(young, shear, density, area, *sheared, *moments, moments.sum(), torsion)
+
+
+def rigid_section(mass: float) -> BeamSection:
+    """Return the section of a rigid link with a mass per length [kg/m]."""
+    return BeamSection(np.full(6, np.inf), np.array([mass, 0.0, 0.0, 0.0]))

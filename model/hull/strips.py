@@ -1,0 +1,87 @@
+"""The loads of the water along the members of an elastic hull.
+
+Coefficients of potential flow have only the resultant on a rigid hull. Strip theory in an ideal
+flow then estimates how it is distributed over the members. What its resultant lacks acts on the
+mean axes; see `model.hull.elastic`.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.morison import InertiaElements
+from model.hydro.strip.inertia import in_ideal_flow, inertia_elements
+from model.hydro.strip.members import Joint, Members, StripMember
+
+_FACE_OF_DISK = 2 / np.pi  # AxCa with which two faces have the added mass 8 ρ R³ / 3 of a disk
+_NO_BUOYANCY = np.zeros(2)  # only the rigid hull needs the integrals over the wetted surface
+
+
+def wave_elements(
+    members: Members, hydro: HydroCoefficients, nodes: NDArray, *, estimate: bool
+) -> InertiaElements | None:
+    """Return the elements of added mass and wave loads, in strips that end at some nodes (n, 3).
+
+    With `estimate` the members in the potential flow are included. Their columns scatter waves as
+    the thickest of them does.
+    """
+    own = {member: replace(member, buoyancy=_NO_BUOYANCY) for member in members.segments}
+    ideal = [member for member in members.segments if member.potential and estimate]
+    columns = [member.wetted() for member in ideal if member.pierces and member.upright]
+    for member in ideal:
+        own[member] = replace(in_ideal_flow(member), diffracts=member.pierces and member.upright)
+    joints = []
+    for joint in members.joints:
+        ends = tuple((own.get(member, member), end) for member, end in joint.ends)
+        if any(member in ideal for member, _ in joint.ends):
+            joints.append(Joint(ends=ends, added_mass=_FACE_OF_DISK))
+        else:
+            joints.append(replace(joint, ends=ends))
+    thickest = max((column.diameters[1] for column in columns), default=0.0)
+    wetted = Members(tuple(own.values()), tuple(joints), members.diffraction_diameter or thickest)
+    return inertia_elements(wetted, hydro.density, hydro.gravity, nodes=nodes)
+
+
+def hydrostatic_elements(
+    members: Members, hydro: HydroCoefficients, nodes: NDArray, *, estimate: bool
+) -> InertiaElements | None:
+    """Return elements whose `inertia` and `pressure_area` give the load of any linear pressure.
+
+    A member is a closed body with Cb times its section. For the arguments see `wave_elements`.
+    """
+    closed = [
+        StripMember.of(
+            member,
+            added_mass=np.zeros((2, 2)),
+            pressure=member.buoyancy,
+            axial_pressure=member.buoyancy,
+            buoyancy=_NO_BUOYANCY,
+        )
+        for member in members.segments
+        if estimate or not member.potential
+    ]
+    ends = [Joint(ends=((m, end),), pressure=m.pressure[end]) for m in closed for end in (0, 1)]
+    wetted = Members(tuple(closed), tuple(ends))
+    elements = inertia_elements(wetted, hydro.density, hydro.gravity, nodes=nodes)
+    if elements is None:
+        return None
+
+    # The wetted length of an inclined member changes with the water level, and so does the
+    # buoyancy across its axis.
+    cut = [member.wetted() for member in closed if member.pierces]
+    areas = [
+        m.pressure[1] * m.fullness * m.size[1].prod() * (np.eye(3)[2] / m.frame[2, 2] - m.frame[2])
+        for m in cut
+    ]
+    inertia = np.pad(elements.inertia, [(0, len(cut)), (0, 0), (0, 0)])
+    return replace(
+        elements,
+        position=np.vstack([elements.position, *(member.end for member in cut)]),
+        pressure_area=np.vstack([elements.pressure_area, *areas]),
+        inertia=inertia,
+        added_mass=0 * inertia,
+    )
