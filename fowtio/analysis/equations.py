@@ -15,7 +15,6 @@ from fowtio.analysis.turbine_point import TurbinePoint
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices, widen
 from model.environment.current import Current, current_velocity
-from model.hull.loads import HullLoads
 from model.hydro.drag.elements import steady_drag
 from model.system.assemble import System, assemble
 from model.turbine.control.response import ROTOR_SIGNALS, with_idle_dofs
@@ -35,11 +34,9 @@ from model.turbine.structure.turbine import TurbineMatrices
 
 def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint) -> System:
     """Assemble the equations of motion with a mounted turbine."""
-    hull = None
-    base = None
-    if modes := model.hull_modes:
-        hull = HullLoads(modes, modes.body, model.options.low_frequency_excitation)
-        base = TowerBase(modes.dofs, modes.body.base)
+    hull = model.hull_loads
+    base = hull and TowerBase(hull.modes.dofs, hull.body.base)
+    if base is not None:
         point = _on_hull(point, base)
     structure = point.linear_turbine.structure
     turbine = point.matrices
@@ -61,7 +58,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and volume"),
         *([model.additional] if model.additional else []),
         *dampers,
-        *([hull.constant()] if hull else []),
+        *([hull.constant] if hull else []),
     ]
 
     # A current loads the members, and the lines if they feel the motion of the water.
@@ -133,7 +130,7 @@ def _free_dofs(
     excluded = set(ROTOR_SIGNALS)
     if isinstance(turbine_model(model, operation), ControlledTurbine):  # a rotor table is rigid
         excluded |= set(model.structure.rotor_dofs) - set(turbine.dofs)
-    of_hull = model.hull_modes.dofs if model.hull_modes else ()
+    of_hull = model.hull_loads.modes.dofs if model.hull_loads else ()
     wanted = turbine.dofs if model.dofs == ALL_DOFS else (*model.dofs, *of_hull)
     return [
         *(d for d in wanted if d not in excluded),

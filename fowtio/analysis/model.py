@@ -21,6 +21,7 @@ from model.dynamics.rigid_body import RigidBody, joined
 from model.dynamics.settings import Settings
 from model.environment.current import Current
 from model.hull.elastic import ElasticHull, HullModes
+from model.hull.loads import HullLoads
 from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
 from model.hydro.drag.elements import DragMembers, no_drag
 from model.hydro.drag.linearisation import DRAG_MODELS
@@ -386,9 +387,12 @@ class Model:
         )
 
     @cached_property
-    def hull_modes(self) -> HullModes | None:
-        """The modes of an elastic hull without the turbine; None for a rigid one."""
-        return self.hull and HullModes(self.hull, self.hydro, self.mooring)
+    def hull_loads(self) -> HullLoads | None:
+        """The equations of the modes of an elastic hull; None for a rigid one."""
+        if self.hull is None:
+            return None
+        modes = HullModes(self.hull, self.hydro, self.mooring)
+        return HullLoads(modes, modes.body, self.options.low_frequency_excitation)
 
     def yawed(self, yaw_error: float) -> TurbineStructure:
         """Return the structure with the wind at an angle [rad] to the axis of the nacelle."""

@@ -159,6 +159,7 @@ class HullModes:
         )
         self.lines, self.fairleads = _with_separate_fairleads(mooring)
         self._collect_masses()
+        self._mean_axes = self._weights_of_mean_axes()
 
         motion = mesh.unit.at(self.points, self.anchors)
         dry = self.weight > 0
@@ -189,8 +190,8 @@ class HullModes:
         self.points, self.anchors, self.mass = map(np.concatenate, zip(*groups, strict=True))
         self.weight = self.hydro.gravity * np.pad(mass[:, 0, 0], (0, len(self.mass) - len(mass)))
 
-    def _rigid_part(self, fields: Fields) -> NDArray:
-        """Return the motion (6, r) of the mean axes in some fields.
+    def _weights_of_mean_axes(self) -> tuple[NDArray, NDArray, NDArray]:
+        """Return points and anchors (p, 3), and the axes' motion (p, 6, 6) per motion of them.
 
         The nonlinear moorings act on these axes. Stiff tendons must find their fairleads there, so
         a fairlead counts as the mass that resists a wave as much as its lines do.
@@ -204,7 +205,12 @@ class HullModes:
             points, anchors = (np.vstack([p, self.fairleads]) for p in (points, anchors))
         momentum = weights @ rigid_motion(points)
         total = work(momentum, rigid_motion(points))
-        return np.linalg.solve(total, work(momentum, fields.at(points, anchors)))
+        return points, anchors, momentum @ np.linalg.inv(total)
+
+    def _rigid_part(self, fields: Fields) -> NDArray:
+        """Return the motion (6, r) of the mean axes in some fields."""
+        points, anchors, weights = self._mean_axes
+        return work(weights, fields.at(points, anchors))
 
     def with_influence(self, loads: Sequence[SectionLoad]) -> Deformations:
         """Return the modes, followed by the influence fields of some section loads."""

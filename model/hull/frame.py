@@ -91,22 +91,14 @@ class Fields:
     nodal: NDArray
     inside: NDArray
 
-    def combined(self, factors: NDArray) -> Fields:
-        """Return s linear combinations (r, s) of the fields."""
-        return Fields(self.mesh, self.nodal @ factors, self.inside @ factors)
-
     def at(self, points: ArrayLike, anchors: ArrayLike | None = None) -> NDArray:
         """Return translation and rotation (p, 6, r) of points (p, 3).
 
         A point is fixed to the section that is nearest to it, or to its anchor (p, 3).
         """
-        mesh = self.mesh
-        element, xi = mesh.nearest(np.reshape(points if anchors is None else anchors, (-1, 3)))
-        at_node = np.abs(xi - 0.5) > 0.5 - _AT_NODE
-        ends = np.where(at_node[:, None, None], self.nodal[element], self.inside[element])
-        arm = np.reshape(points, (-1, 3)) - mesh.points(element, xi)
-        to_global = mesh.turn[element].mT
-        return rigid_motion(arm) @ to_global @ mesh.shapes(element, xi)[0] @ ends
+        anchors = np.reshape(points if anchors is None else anchors, (-1, 3))
+        element, at_node, shapes = self.mesh.sampling(np.reshape(points, (-1, 3)), anchors)
+        return shapes @ np.stack([self.inside, self.nodal])[at_node.astype(int), element]
 
 
 def rigid_motion(points: ArrayLike) -> NDArray:
@@ -139,6 +131,7 @@ class FrameMesh:
             ends += pairwise([start, *range(len(nodes), len(nodes) + len(inner)), end])
             nodes += list(inner)
         self.frame = frame
+        self._samplings: dict[bytes, tuple[NDArray, NDArray, NDArray]] = {}
         self.nodes = np.array(nodes)
         self.ends = np.array(ends)
         self.sections = [section for beam in frame.beams for section in beam.sections]
@@ -208,18 +201,27 @@ class FrameMesh:
         """Return the stiffness matrices (e, 12, 12) in the axes of the elements."""
         strain = self.shapes(*self.gauss_points)[1]
         rigidity = self.rigidity * (self.length * ~self.rigid)[:, None]
-        return np.einsum("g,ea,egai,egaj->eij", _WEIGHTS / 2, rigidity, strain, strain)
+        return np.tensordot(strain.mT @ (rigidity[:, None, :, None] * strain), _WEIGHTS / 2, (1, 0))
 
     def points(self, element: NDArray, xi: NDArray) -> NDArray:
         """Return the points (..., 3) at fractions (...) of elements."""
         return self.nodes[self.ends[element, 0]] + xi[..., None] * self.chord[element]
 
-    def nearest(self, points: NDArray) -> tuple[NDArray, NDArray]:
-        """Return the element and the fraction of its length (p,) nearest to points (p, 3)."""
-        offset = points[:, None] - self.nodes[self.ends[:, 0]]
-        xi = (np.vecdot(offset, self.chord) / self.length**2).clip(0.0, 1.0)
-        element = np.linalg.norm(offset - xi[..., None] * self.chord, axis=2).argmin(axis=1)
-        return element, xi[np.arange(len(points)), element]
+    def sampling(self, points: NDArray, anchors: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+        """Return the element (p,) nearest to anchors (p, 3), and whether at one of its nodes.
+
+        The third array is the global motion (p, 6, 12) of the points per motion of its ends.
+        """
+        key = points.tobytes() + anchors.tobytes()
+        if key not in self._samplings:
+            offset = anchors[:, None] - self.nodes[self.ends[:, 0]]
+            xi = (np.vecdot(offset, self.chord) / self.length**2).clip(0.0, 1.0)
+            element = np.linalg.norm(offset - xi[..., None] * self.chord, axis=2).argmin(axis=1)
+            xi = xi[np.arange(len(points)), element]
+            from_axis = rigid_motion(points - self.points(element, xi)) @ self.turn[element].mT
+            shapes = from_axis @ self.shapes(element, xi)[0]
+            self._samplings[key] = element, np.abs(xi - 0.5) > 0.5 - _AT_NODE, shapes
+        return self._samplings[key]
 
     def masses(self) -> list[RigidBody]:
         """Return the mass of the elements, concentrated in the `gauss_points`."""

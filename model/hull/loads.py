@@ -8,6 +8,7 @@ them. The stiffness that a mean load gives a member is neglected, as in SubDyn.
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
@@ -53,6 +54,7 @@ class HullLoads(Force):
         self.beyond_rigid[:6, :6] = 0.0
         self._lines: tuple[bytes, tuple[NDArray, NDArray]] | None = None
 
+    @cached_property
     def constant(self) -> ConstantMatrices:
         """Return structure, masses, added mass at infinite frequency, weight and hydrostatics."""
         modes, hydro = self.modes, self.modes.hydro

@@ -43,7 +43,7 @@ def wave_elements(
             joints.append(replace(joint, ends=ends))
     thickest = max((column.diameters[1] for column in columns), default=0.0)
     wetted = Members(tuple(own.values()), tuple(joints), members.diffraction_diameter or thickest)
-    return inertia_elements(wetted, hydro.density, hydro.gravity, nodes=nodes)
+    return inertia_elements(wetted, hydro.density, hydro.gravity, hydro.length_scale, nodes)
 
 
 def hydrostatic_elements(
@@ -66,7 +66,7 @@ def hydrostatic_elements(
     ]
     ends = [Joint(ends=((m, end),), pressure=m.pressure[end]) for m in closed for end in (0, 1)]
     wetted = Members(tuple(closed), tuple(ends))
-    elements = inertia_elements(wetted, hydro.density, hydro.gravity, nodes=nodes)
+    elements = inertia_elements(wetted, hydro.density, hydro.gravity, hydro.length_scale, nodes)
     if elements is None:
         return None
 

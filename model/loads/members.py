@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
@@ -79,7 +80,7 @@ class MemberLoads:
     def outputs(self) -> LinearOutputs:
         """Return the channels."""
         system, body = self.system, self.loads.body
-        constant = self.loads.constant()
+        constant = self.loads.constant
         static = [force.static(self.position[None]) for force in (constant, self.loads)]
         mean = self.rows @ sum(force for force, _ in static).ravel()
         if system.current is not None:
@@ -136,17 +137,25 @@ class MemberLoads:
             self._in_waves = key, np.moveaxis(rows, 0, -1)
         return self._in_waves[1]
 
-    def of_lines(self, response: Response) -> ForceChannels:
-        """Return the loads of the tensions that the static tangent lacks, along their lines."""
+    @cached_property
+    def _per_tension(self) -> NDArray:
+        """The channels (c, l) per unit tension of the lines, in their mean directions."""
         state, mooring = self.mean.mooring, self.system.mooring
-        if state is None or mooring is None or response.restoring is None:
-            return self._added(())
-        lines = np.arange(len(mooring.line_names))
+        assert state is not None
+        assert mooring is not None
         pull = fairlead_forces(mooring, state.offset)
         pull *= np.isin(mooring.end_b, mooring.points["vessel"])[:, None]
         direction = pull / np.maximum(state.fairlead_tension, 1.0)[:, None]
         fairleads = self.loads.body.displacement(mooring.position[mooring.end_b])
-        per_tension = self.direct @ np.einsum("la,lar->rl", direction, fairleads)
+        return self.direct @ np.einsum("la,lar->rl", direction, fairleads)
+
+    def of_lines(self, response: Response) -> ForceChannels:
+        """Return the loads of the tensions that the static tangent lacks, along their lines."""
+        state = self.mean.mooring
+        if state is None:
+            return self._added(())
+        per_tension = self._per_tension
+        lines = np.arange(len(state.fairlead_tension))
         tensions = response.force_channels[0]
         offset = reindex(response.offset, response.dofs, tensions.dofs)
         tangent = state.fairlead_tension + offset @ state.tension_gradient.T
