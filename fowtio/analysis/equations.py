@@ -35,7 +35,7 @@ from model.turbine.structure.turbine import TurbineMatrices
 def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint) -> System:
     """Assemble the equations of motion with a mounted turbine."""
     hull = model.hull_loads
-    base = hull and TowerBase(hull.modes.dofs, hull.body.base)
+    base = TowerBase(hull.modes.dofs, hull.body.base) if hull else None
     if base is not None:
         point = _on_hull(point, base)
     structure = point.linear_turbine.structure
@@ -48,7 +48,9 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
     # Constant matrices and forces
     moving = tuple(damper_contributions(model.dampers, structure, turbine.frame.heading))
     if base is not None:
-        moving = tuple(d._replace(matrices=replace(d.matrices, **base.equations(d.matrices))) for d in moving)
+        moving = tuple(
+            d._replace(matrices=replace(d.matrices, **base.equations(d.matrices))) for d in moving
+        )
     dampers = [damper.matrices for damper in moving]
     parts = [
         turbine_contribution(turbine),

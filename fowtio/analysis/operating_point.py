@@ -30,7 +30,6 @@ from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.hydro.coefficients import EXCITATION_OFF, headings_cover
-from model.hydro.drag.linearisation import linear_drag_model
 from model.loads.channels import (
     MOTION_CHANNELS,
     ROTOR_CHANNELS,
@@ -135,7 +134,11 @@ class OperatingPoint:
     def hub_displacement(self, structure: TurbineStructure, names: Sequence[str]) -> np.ndarray:
         """Return the downwind displacement (c,) of the hub per unit of recorded channels."""
         hub = nacelle_motion(structure, self.turbine.frame, self.system.dofs, structure.rotor.apex)
-        return hub[0] @ self.system.of_turbine @ motion_from_channels(self.outputs, self.system.dofs, names)
+        return (
+            hub[0]
+            @ self.system.of_turbine
+            @ motion_from_channels(self.outputs, self.system.dofs, names)
+        )
 
     def limits(self, names: Sequence[str]) -> np.ndarray:
         """Return the limits (2, c) that the controller sets to channels, infinite without."""
@@ -350,8 +353,7 @@ def _with_channels(model: Model, operation: Operation, state: Equilibrium) -> Op
     turbine = system.linear_turbine
     outputs = linear_outputs(system, mean, turbine, model.reference_point)
     if model.hull and model.hull.outputs:
-        drag = linear_drag_model(model.options.drag_model)
-        members = MemberLoads(system, mean, model.hull.outputs, drag)
+        members = MemberLoads(system, mean, model.hull.outputs, model.options.drag_model)
         outputs = join_outputs([outputs, members.outputs()])
     outputs = with_extras(outputs, system, mean, turbine.structure, model.options.extras)
     controlled = point.controlled

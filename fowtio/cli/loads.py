@@ -155,6 +155,12 @@ def loads(
     concentration: Annotated[
         float | None, option("stress concentration factor; default: of a girth weld")
     ] = None,
+    member_concentration: Annotated[
+        float | None, option("stress concentration factor at the ends of the hull's members")
+    ] = None,
+    member_strength: Annotated[
+        float | None, option("design strength of these members [MPa]; default: 355 / 1.15")
+    ] = None,
     method: Annotated[
         str,
         option("cycle distribution: rainflow, dirlik, tovo_benasciutti, zhao_baker, narrow_band"),
@@ -232,6 +238,10 @@ def loads(
         mooring_factor=mooring_factor,
         section=tower_section(diameter, wall),
         concentration=concentration,
+        member_concentration=member_concentration,
+        member_strength=FatigueSettings.member_strength
+        if member_strength is None
+        else 1e6 * member_strength,
         method=method,
         tolerance=tolerance / 100,
         mooring=mooring,

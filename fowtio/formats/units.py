@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from math import degrees, radians, tau
 
+from model.hull.elastic import MEMBER_CHANNEL
+
 _HEADING = re.compile(r"(.*?)\s*(?:\(((?:[^()]|\([^()]*\))*)\)|\[([^\[\]]*)\])")
 _UNITS = {
     "": ("", 1.0),
@@ -82,7 +84,7 @@ def openfast_unit(channel: str, unit: str) -> tuple[str, float]:
     tuple of str and float
         Unit, and factor from SI.
     """
-    if unit.startswith("N") and channel.startswith(_IN_NEWTONS):
+    if unit.startswith("N") and (channel.startswith(_IN_NEWTONS) or MEMBER_CHANNEL.match(channel)):
         return unit.replace(" ", "-"), 1.0
     return _WRITTEN.get(unit, (unit, 1.0))
 

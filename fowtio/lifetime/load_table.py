@@ -44,6 +44,8 @@ class LoadTable:
         Those that `run` gives for these load cases.
     moorings : tuple of MooringLoads
         One for each load case; empty unless they were asked for.
+    members : Statistics or None
+        Arrays (s, p) of the stresses in the tubes of an elastic hull.
     failed : tuple of Failure
         Further load cases, which have no result.
     """
@@ -54,6 +56,7 @@ class LoadTable:
     statistics: Statistics
     alerts: tuple[Alert, ...] = ()
     moorings: tuple[MooringLoads, ...] = ()
+    members: Statistics | None = None
     failed: tuple[Failure, ...] = ()
 
     __repr__ = brief_repr
@@ -128,7 +131,8 @@ class LoadTable:
         rows = [k for k, case in enumerate(self.cases) if keep(case)]
         cases = tuple(self.cases[k] for k in rows)
         moorings = tuple(self.moorings[k] for k in rows if self.moorings)
-        return replace(self, cases=cases, statistics=self.statistics.take(rows), moorings=moorings)
+        table = replace(self, cases=cases, statistics=self.statistics.take(rows), moorings=moorings)
+        return replace(table, members=self.members and self.members.take(rows))
 
 
 def load_table(
@@ -178,5 +182,6 @@ def table_of_rows(
         statistics=found.select(common),
         alerts=tuple(dict.fromkeys(alerts)),
         moorings=tuple(row.moorings for row in rows if row.moorings),
+        members=stack(members) if (members := [r.members for r in rows if r.members]) else None,
         failed=failed,
     )

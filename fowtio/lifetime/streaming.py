@@ -18,6 +18,7 @@ from fowtio.alerts import Alert, has_errors, require_plausible
 from fowtio.analysis.analyse import iter_results
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
+from fowtio.analysis.members import member_stresses
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings
 from fowtio.analysis.simulation import simulated_statistics
@@ -73,6 +74,7 @@ class Row:
     failure: str = ""
     gains: Gains | None = None
     simulated: Statistics | None = None
+    members: Statistics | None = None
 
 
 class _Kept(NamedTuple):
@@ -199,6 +201,7 @@ def _rows(assembly: OperatingPoints, kept: _Kept) -> Iterator[tuple[LoadCase, Ro
         moorings = mooring_loads(item, kept.ropes or ()) if moored else None
         alerts = loads_alerts(assembly.model, [item])
         row = Row(item.all_statistics, moorings, alerts, simulated=simulated)
+        row = replace(row, members=member_stresses(item))
         yield item.case, replace(row, gains=gains(item)) if kept.gains else row
 
 

@@ -10,6 +10,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from model.dynamics.settings import Settings
+from model.hull.elastic import COMPONENTS, MEMBER_CHANNEL
 from model.loads.fatigue import BLADE_EXPONENT, STEEL_EXPONENT
 
 CHANNEL_DOFS = {
@@ -59,6 +60,7 @@ _UNITS = {
     "m/s^2": ("m/s²", 1.0),
     "rad/s": ("rpm", 30 / np.pi),
     "W": ("MW", 1e-6),
+    "Pa": ("MPa", 1e-6),
 }
 LOAD_UNITS = ("N", "N m")
 DEL_NOTE = (
@@ -84,6 +86,7 @@ _NEGLIGIBLE = 0.02  # of the largest channel of its kind
 _TENSION = re.compile(r"T\[(\d+)\]")
 _ANCHOR_TENSION = re.compile(r"T_a\[(\d+)\]")
 _BLADE_DOF = re.compile(r"^(flap|edge)(\d)_.+")
+_MEMBER_LOADS = ("shear x", "shear y", "axial force", "moment x", "moment y", "torsion")
 _SECTION = re.compile(r"Twr([FM][xyz])@(.+)m")
 
 
@@ -100,6 +103,7 @@ def del_note(settings: Settings) -> str:
 def dof_label(dof: str) -> str:
     """Return the label of a degree of freedom or mode, such as "surge" or "tower_fa1"."""
     tower = {"tower_fa": "Tower fore-aft ", "tower_ss": "Tower side-side "}
+    dof = re.sub(r"^hull(\d+)$", r"hull mode \1", dof)
     if dof[:-1] in tower:
         return tower[dof[:-1]] + dof[-1]
     dof = re.sub(r"^([a-z]+)(\d+)_", r"\1 \2, ", dof)  # flap1_sine: Flap 1, sine
@@ -108,7 +112,9 @@ def dof_label(dof: str) -> str:
 
 def dof_list(dofs: Iterable[str]) -> str:
     """Return degrees of freedom as a text, with the three coordinates of a blade mode as one."""
-    names = (_BLADE_DOF.sub(r"blade \1 \2", dof) for dof in dofs)
+    names = (
+        re.sub(r"^hull\d+$", "hull modes", _BLADE_DOF.sub(r"blade \1 \2", dof)) for dof in dofs
+    )
     return ", ".join(dict.fromkeys(dof_label(name).lower() for name in names))
 
 
@@ -121,6 +127,8 @@ def channel_label(name: str) -> str:
     if section := _SECTION.fullmatch(name):
         load = channel_label(f"TwrBs{section[1]}t").replace("-base", "")
         return f"{load} at {section[2]} m"
+    if member := MEMBER_CHANNEL.fullmatch(name):
+        return f"{name[:-4]} {_MEMBER_LOADS[COMPONENTS.index(member[4])]}"
     if name in _CHANNELS:
         return _CHANNELS[name][0]
     return name.removeprefix("Ptfm").replace("RelElev", "Relative wave elevation ")

@@ -244,7 +244,7 @@ def _by_point(
     assembly: OperatingPoints, title: str, unit: str, cells: Callable[[Modes], Iterable]
 ) -> Table:
     values = {p: dict(zip(p.modes.names, cells(p.modes), strict=True)) for p in assembly.points}
-    main = (*PLATFORM_DOFS, *TOWER_MODES[::2])
+    main = (*PLATFORM_DOFS, *TOWER_MODES[::2], "hull1")
     names = [name for name in main if any(name in row for row in values.values())]
     return Table(
         name=slug(title),

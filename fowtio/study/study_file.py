@@ -215,8 +215,11 @@ class Options:
     hull_modes: int | None = entry(
         "HullModes",
         number(whole=True, minimum=0),
-        "number of modes of SubDyn's frame; 0 makes the hull rigid; by default the deck decides",
+        "number of modes of an elastic hull; 0 makes it rigid; by default SubDyn's Nmodes decides",
         None,
+    )
+    member_loads: tuple[float, ...] = entry(
+        "MemberLoads", numbers(), "members of an elastic hull whose end loads are channels", ()
     )
     cable_tension: float | None = entry(
         "CableTension", number("N", above=0), "maximum allowed tension of power cables", None
@@ -337,7 +340,10 @@ class Study:
         "TurbineFile", _MATRICES, "matrices of the turbine at several wind speeds", None
     )
     hull: Path | None = entry(
-        "HullFile", FILE, "hull file or mesh (GDF, Nemoh, STL), for the drawings", None
+        "HullFile",
+        FILE,
+        "hull file or mesh (GDF, Nemoh, STL), for the drawings and for HullModes",
+        None,
     )
     thrust_table: Path | None = entry(
         "ThrustTable", FILE, "rotor performance table for the thrust in turbulence", None

@@ -15,8 +15,9 @@ modes with attachment modes.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 import numpy as np
@@ -26,7 +27,7 @@ from scipy.linalg import eigh
 from model.describe import brief_repr
 from model.dynamics.dofs import PLATFORM, Dofs
 from model.dynamics.rigid_body import RigidBody
-from model.hull.frame import BeamFrame, Fields, rigid_motion
+from model.hull.frame import Beam, BeamFrame, Fields, rigid_motion
 from model.hull.strips import hydrostatic_elements, wave_elements
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.strip.members import Members
@@ -35,6 +36,8 @@ from model.mooring.system import MooringSystem, mooring_state
 DEFAULT_MODES = 15  # resolves the first six modes of a semisubmersible within 1 %
 COMPONENTS = ("FKxe", "FKye", "FKze", "MKxe", "MKye", "MKze")
 """The loads in a section, as SubDyn names them."""
+MEMBER_CHANNEL = re.compile(rf"M(\d+)([NJ])(\d)({'|'.join(COMPONENTS)})", re.IGNORECASE)
+"""The name of a section load: member, N and a node of SubDyn's list or J and a joint, component."""
 _DEPENDENT = 1e-9  # of the strain energy of a shape, below which the others already span it
 
 
@@ -81,7 +84,7 @@ class ElasticHull:
 
     frame: BeamFrame
     masses: tuple[AttachedMass, ...] = ()
-    members: Members = Members()
+    members: Members = field(default_factory=Members)
     bodies: tuple[PotentialBody, ...] = ()
     modes: int = DEFAULT_MODES
     outputs: tuple[SectionLoad, ...] = ()
@@ -89,14 +92,19 @@ class ElasticHull:
     __repr__ = brief_repr
 
 
+def end_load(beam: Beam, end: int, component: int) -> SectionLoad:
+    """Return a load at the start (0) or the end (1), named as by SubDyn's OutAll: M7J1FKze."""
+    return SectionLoad(f"M{beam.name}J{end + 1}{COMPONENTS[component]}", beam.name, end, component)
+
+
 def end_loads(frame: BeamFrame) -> tuple[SectionLoad, ...]:
-    """Return the loads at both ends of every beam, named as by SubDyn's OutAll: M7J1FKze."""
+    """Return all loads at both ends of every beam that is no rigid link."""
     return tuple(
-        SectionLoad(f"M{beam.name}J{end + 1}{name}", beam.name, end, component)
+        end_load(beam, end, component)
         for beam in frame.beams
         if np.isfinite(beam.sections[0].rigidity).all()
         for end in (0, 1)
-        for component, name in enumerate(COMPONENTS)
+        for component in range(len(COMPONENTS))
     )
 
 
@@ -182,7 +190,7 @@ class HullModes:
         mass = np.zeros((len(bodies), 6, 6))
         mass[:, :3, :3] = np.multiply.outer([body.mass for body in bodies], np.eye(3))
         mass[:, 3:, 3:] = [body.inertia for body in bodies]
-        groups = [([body.centre for body in bodies], anchors, mass)]
+        groups: list[tuple] = [([body.centre for body in bodies], anchors, mass)]
         if strips := self.in_waves:
             groups.append((strips.position, strips.position, _translational(strips.added_mass)))
         for anchor, body in self.hull.bodies:
@@ -234,9 +242,7 @@ def _translational(matrices: NDArray) -> NDArray:
     return np.pad(matrices, [(0, 0), (0, 3), (0, 3)])
 
 
-def _with_separate_fairleads(
-    mooring: MooringSystem | None,
-) -> tuple[MooringSystem | None, NDArray]:
+def _with_separate_fairleads(mooring: MooringSystem | None) -> tuple[MooringSystem | None, NDArray]:
     """Return moorings in which each fairlead moves on its own, and the fairleads (f, 3)."""
     if mooring is None or not len(held := mooring.points["vessel"]):
         return None, np.zeros((0, 3))

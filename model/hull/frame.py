@@ -53,6 +53,14 @@ class Beam:
     sections: tuple[BeamSection, ...]
 
 
+def beam_axes(direction: NDArray) -> NDArray:
+    """Return SubDyn's axes as rows (3, 3): z is along a direction (3,), and x is horizontal."""
+    z = direction / np.linalg.norm(direction)
+    level = np.hypot(*z[:2])
+    x = np.array([z[1], -z[0], 0.0]) / level if level > 1e-7 else np.array([1.0, 0.0, 0.0])
+    return np.array([x, np.cross(z, x), z])
+
+
 @dataclass(frozen=True, eq=False, kw_only=True)
 class BeamFrame:
     """The structure of a hull.
@@ -123,7 +131,9 @@ class FrameMesh:
     """
 
     def __init__(self, frame: BeamFrame):
-        nodes, ends, self.first = list(frame.joints), [], {}
+        nodes = list(frame.joints)
+        ends: list[tuple[int, int]] = []
+        self.first = {}
         for beam in frame.beams:
             start, end = beam.joints
             inner = np.linspace(nodes[start], nodes[end], len(beam.sections) + 1)[1:-1]
@@ -142,7 +152,9 @@ class FrameMesh:
         self.chord = np.diff(self.nodes[self.ends], axis=1)[:, 0]
         self.length = np.linalg.norm(self.chord, axis=1)
         self.rigidity[self.rigid] = 1.0  # a rigid link is never strained, so any value serves
-        self.shear = 12 * self.rigidity[:, [4, 3]] / self.rigidity[:, :2] / self.length[:, None] ** 2
+        self.shear = (
+            12 * self.rigidity[:, [4, 3]] / self.rigidity[:, :2] / self.length[:, None] ** 2
+        )
 
         values = self._constrained_motions()
         self.unit = Fields(self, values, values)

@@ -62,7 +62,7 @@ class HullLoads(Force):
         loads = [(motion[:, :3], -np.outer(modes.weight, _UP))]
         for (anchor, body), moved in zip(modes.hull.bodies, self.at_bodies, strict=True):
             lift = hydro.density * hydro.gravity * (body.volume or 0.0)
-            centre = np.append(body.centre_of_buoyancy[:2], anchor[2])
+            centre = np.append(np.asarray(body.centre_of_buoyancy)[:2], anchor[2])
             loads.append((self.body.motion(centre, anchor)[:, :3], lift * _UP[None]))
         displacement, force = map(np.concatenate, zip(*loads, strict=True))
         stiffness = turning_stiffness(displacement, force)

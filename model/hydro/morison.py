@@ -77,11 +77,11 @@ def wave_force_on(
     elements: InertiaElements,
     omega: ArrayLike,
     heading: ArrayLike,
+    motion: NDArray | None = None,
     *,
     density: float,
     gravity: float,
     depth: float,
-    motion: NDArray | None = None,
 ) -> NDArray:
     """Return the wave force on all elements about the origin.
 
@@ -91,14 +91,14 @@ def wave_force_on(
         Angular frequency [rad/s].
     heading : (...) array
         Direction of propagation [rad].
+    motion : (s, 3, d) array, optional
+        Displacement of the elements per degree of freedom, by default per platform motion.
     density : float
         Of the water [kg/m³].
     gravity : float
         [m/s²]
     depth : float
         Water depth [m].
-    motion : (s, 3, d) array, optional
-        Displacement of the elements per degree of freedom, by default per platform motion.
 
     Returns
     -------

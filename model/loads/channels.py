@@ -15,7 +15,7 @@ from model.conventions import PLATFORM_DOFS, dof_unit, euler_angles
 from model.describe import brief_repr
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation
-from model.dynamics.force import Channel
+from model.dynamics.force import Channel, ForceChannels
 from model.dynamics.motion import as_real, polynomial, real_product
 from model.dynamics.solve import to_input
 from model.environment.airy import wavenumber
@@ -421,7 +421,9 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
     for dofs, channels, dynamic, scale in _dynamic_parts(outputs, response, omega):
         by_motion, by_waves = np.split(dynamic, [len(dofs)], axis=-2)
         moving = reindex(motion, response.dofs, dofs, -3)
-        added = (by_motion[..., None, :] * moving[..., None, :, :, :]).sum(axis=-3)
+        added = np.moveaxis(
+            np.moveaxis(by_motion, -1, -3) @ np.moveaxis(moving, -1, -3).copy(), -3, -1
+        )
         added[..., : by_waves.shape[-2], :] += by_waves
         out[..., channels, :, :] = scale[..., None, None] * (out[..., channels, :, :] + added)
     m = len(response.excitation.heading)

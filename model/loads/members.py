@@ -25,6 +25,7 @@ from model.hull.elastic import SectionLoad
 from model.hull.loads import HullLoads
 from model.hydro.drag.elements import steady_drag
 from model.hydro.drag.forces import DragCoefficients
+from model.hydro.drag.linearisation import linear_drag_model
 from model.loads.channels import LinearOutputs, make_outputs
 from model.mooring.system import fairlead_forces
 from model.system.assemble import SHAPE_LEVER, MeanPosition, System
@@ -37,7 +38,7 @@ class MemberLoads:
     Parameters
     ----------
     drag : str
-        The linear drag model.
+        One of `DRAG_MODELS`.
     channels : tuple, optional
         Their names, units and factors (c, s). By default they are the section loads themselves.
     """
@@ -48,30 +49,34 @@ class MemberLoads:
         mean: MeanPosition,
         loads: Sequence[SectionLoad],
         drag: str,
-        channels: tuple[Sequence[str], Sequence[str], NDArray] | None = None,
+        channels: tuple[list[str], list[str], NDArray] | None = None,
     ):
         assert system.hull is not None
         units = ["N m" if load.component > 2 else "N" for load in loads]
-        names, self.units, factors = channels or ([s.name for s in loads], units, np.eye(len(loads)))
+        own = [load.name for load in loads], units, np.eye(len(loads))
+        names, units, factors = channels or own
         self.names = tuple(names)
+        self.units = units
         self.system = system
         self.mean = mean
         modes = system.hull.modes
         body = modes.with_influence(loads)
         self.loads = HullLoads(modes, body, system.low_frequency)
         self.position = reindex(mean.offset, system.dofs, body.dofs)
-        self.moving = system.hull.dofs
+        self.moving = system.hull.dofs if modes.hull.bodies else PLATFORM.dofs
 
         # These amplitudes of the modes move the tower base as the influence fields do.
         k = len(modes.dofs)
         compliance = np.diag(modes.stiffness) ** -0.5
         base = body.base * np.repeat([[1.0], [SHAPE_LEVER]], 3, axis=0)
-        shares = compliance[:, None] * np.linalg.lstsq(base[:, :k] * compliance, base[:, k:], 1e-6)[0]
+        shares = (
+            compliance[:, None] * np.linalg.lstsq(base[:, :k] * compliance, base[:, k:], 1e-6)[0]
+        )
         self.direct = np.pad(factors, [(0, 0), (6 + k, 0)])  # for loads that the modes do not feel
         self.rows = self.direct - np.pad(factors @ shares.T, [(0, 0), (6, len(loads))])
         self.drags = {}
         for cutoff in {0.0, *system.drag.cutoff}:
-            morison = platform_drag(system, drag, cutoff)
+            morison = platform_drag(system, linear_drag_model(drag), cutoff)
             damping = reindex(system.quadratic_motion, PLATFORM.dofs, body.dofs)
             on_members = replace(morison, body=body, quadratic_motion=None if cutoff else damping)
             self.drags[DragCoefficients(morison).name] = on_members
@@ -81,11 +86,12 @@ class MemberLoads:
         """Return the channels."""
         system, body = self.system, self.loads.body
         constant = self.loads.constant
-        static = [force.static(self.position[None]) for force in (constant, self.loads)]
-        mean = self.rows @ sum(force for force, _ in static).ravel()
+        force, stiffness = constant.static(self.position)
+        of_lines = self.loads.static(self.position[None])
+        mean = self.rows @ (force + of_lines[0]).ravel()
         if system.current is not None:
             mean += self.direct @ steady_drag(system.drag, system.current, body)
-        stiffness = np.reshape(sum(matrix for _, matrix in static), constant.mass.shape)
+        stiffness = stiffness + of_lines[1].reshape(stiffness.shape)
         matrices = -self.rows @ np.stack([stiffness, constant.damping, constant.mass])
         position, velocity, acceleration = reindex(matrices, body.dofs, system.dofs)
         outputs = make_outputs(
@@ -102,7 +108,7 @@ class MemberLoads:
     def of_water(self, response: Response) -> ForceChannels:
         """Return what waves, radiation and the linearised drag of a response add."""
         grid = response.excitation
-        waves = calm(grid.omega, grid.heading).batched()
+        waves = calm(grid.omega, grid.heading.tolist()).batched()
         leading = response.offset.shape[:-1]
         d = len(self.moving)
 
@@ -114,7 +120,9 @@ class MemberLoads:
                 assert isinstance(drag, LinearisedForce)
                 coefficients = np.atleast_2d(response.forces[name])
                 terms = drag.terms(coefficients)
-                added = np.zeros((len(coefficients), len(omega), len(rows), loads.shape[-2]), complex)
+                added = np.zeros(
+                    (len(coefficients), len(omega), len(rows), loads.shape[-2]), complex
+                )
                 added[..., :6] = -self.direct[rows] @ terms.impedance(grid.omega, at)[..., :6]
                 if terms.excitation is not None:
                     added[..., d:] = self.direct[rows] @ terms.excitation[:, at]

@@ -15,8 +15,8 @@ from fowtio.formats.deck.hydrodyn import read_hydrodyn
 from fowtio.formats.deck.inflowwind import read_inflowwind
 from fowtio.formats.deck.seastate import read_seastate
 from model.conventions import rigid_mass
-from model.hydro.strip.drag import drag_members
 from model.dynamics.rigid_body import joined
+from model.hydro.strip.drag import drag_members
 from model.hydro.strip.members import ballast_slices
 from model.values import differences
 

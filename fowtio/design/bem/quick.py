@@ -53,7 +53,7 @@ def quick_coefficients(
     added = (still_added_mass(flow, density) for flow in flows)
     zero, infinite = (extrapolated(*pair) for pair in zip(*added, strict=True))
     if (slender := slender_elements(hull.members, density)) is not None:
-        force = force + wave_force_on(slender, OMEGA, HEADING, **water)
+        force = force + wave_force_on(slender, OMEGA, HEADING, None, **water)
         zero, infinite = (matrix + added_mass_of(slender) for matrix in (zero, infinite))
     damping = [far_field_damping(force[:, n], "xz", w, **water) for n, w in enumerate(OMEGA)]
     heading, force = full_circle(HEADING, force, "xz")

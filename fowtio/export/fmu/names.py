@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import numpy as np
 
+from model.hull.elastic import MEMBER_CHANNEL
+
 UNITS = {
     "m": ({"m": 1}, {}),
     "s": ({"s": 1}, {}),
@@ -140,6 +142,8 @@ def output_name(name: str) -> tuple[str, str, str]:
         end, line = "anchor" if name.startswith("T_a") else "fairlead", name.split("[")[1][:-1]
         text = f"{end} tension of line {line} (MAP's {name})"
         return f"Mooring.{end.capitalize()}Tension[{line}]", text, name
+    if MEMBER_CHANNEL.fullmatch(name):
+        return f"Hull.{name}", f"section load of a member (SubDyn's {name})", name
     if name.startswith(("fairlead_", "point_", "tower_top_velocity")):
         *words, axis = name.split("_")
         if words[0] == "fairlead":

@@ -143,7 +143,11 @@ def _of_result(
     equations, waves, channels = solved.equations, solved.waves, solved.channels
     fit_rotor = result.rotor is not None
     reduction = solved.reduced(
-        columns, elevations=bool(headings), fit_rotor=fit_rotor, long_shift=long_shift
+        columns,
+        elevations=bool(headings),
+        fit_rotor=fit_rotor,
+        long_shift=long_shift,
+        jointly=result.model.hull is None,  # the loads on all modes and members would take minutes
     )
     loads = waves.loads(equations, result.omega, indices)
     loop = rotor_loop(result, reduction, closed=closed)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -20,12 +19,13 @@ from model.dynamics.rigid_body import RigidBody, joined
 from model.hull.elastic import (
     COMPONENTS,
     DEFAULT_MODES,
+    MEMBER_CHANNEL,
     AttachedMass,
     ElasticHull,
     SectionLoad,
     end_loads,
 )
-from model.hull.frame import Beam, BeamFrame
+from model.hull.frame import Beam, BeamFrame, beam_axes
 from model.hull.sections import (
     BeamSection,
     box_section,
@@ -35,7 +35,6 @@ from model.hull.sections import (
 )
 
 _MEMBERS = "MemberID MJointID1 MJointID2 MPropSetID1 MPropSetID2 MType? MSpin=COSMID?"
-_CHANNEL = re.compile(rf"\bM(\d+)N(\d)({'|'.join(COMPONENTS)})\b", re.IGNORECASE)
 _Row = TypeVar("_Row")
 _MOST_MODES = 30  # higher modes respond statically, which the section loads include anyway
 _NO_SHEAR = 1e6  # factor on the shear stiffness that makes an Euler-Bernoulli beam
@@ -118,11 +117,15 @@ def _outputs(deck: InputFile, frame: BeamFrame) -> tuple[SectionLoad, ...]:
         return tuple(loads.values())
     table, divisions = deck.table("NMOutputs"), max(deck.integer("NDiv", 1), 1)
     components = [name.lower() for name in COMPONENTS]
-    for match in _CHANNEL.finditer("\n".join(deck.lines[table.numbers_of_lines[-1] :])):
-        member, node, component = int(match[1]), int(match[2]), components.index(match[3].lower())
+    for match in MEMBER_CHANNEL.finditer("\n".join(deck.lines[table.numbers_of_lines[-1] :])):
+        member, node, component = int(match[1]), int(match[3]), components.index(match[4].lower())
         row = table.rows[member - 1] if 0 < member <= len(table) else []
         # SubDyn writes zeros for a channel without a member or node, and for rigid links.
-        if 0 < node < len(row) - 1 and any(load.beam == row[0] for load in ends):
+        if (
+            match[2] in "Nn"
+            and 0 < node < len(row) - 1
+            and any(load.beam == row[0] for load in ends)
+        ):
             if not (row[1 + node].isdigit() and 0 < int(row[1 + node]) <= divisions + 1):
                 line, expected = table.numbers_of_lines[member - 1], "NodeCnt from 1 to NDiv + 1"
                 raise FormatError(deck.path, line, expected, row[1 + node])
@@ -179,7 +182,7 @@ def _members(
         first, last = (_look_up(tables[kind], n, "PropSetID", deck, line) for n in numbers[k, 3:])
         if not (chord := joints[end] - joints[start]).any():
             raise FormatError(deck.path, line, "a member between two positions", "zero length")
-        axes = _member_axes(chord)
+        axes = beam_axes(chord).T
         if kind in ("1r", "4"):
             axes = _section_axes(deck, members, k, axes)
         count = 1 if kind in (_CABLE, _LINK) else divisions
@@ -200,7 +203,8 @@ def _element_bodies(kind: str, beam: Beam, joints: np.ndarray) -> Iterator[Rigid
     # The mass matrix of a cable or rigid link has the translations of a cubic beam without the
     # rotations, so its moment of inertia is 17/140 m L² instead of m L² / 12.
     gyration = np.array([1, 1, 0]) * (17 / 140 if kind in (_CABLE, _LINK) else 1 / 12)
-    points = np.linspace(*joints[list(beam.joints)], 2 * len(beam.sections) + 1)
+    start, end = joints[list(beam.joints)]
+    points = np.linspace(start, end, 2 * len(beam.sections) + 1)
     length = np.linalg.norm(points[2] - points[0])
     for centre, section in zip(points[1::2], beam.sections, strict=True):
         mass, *rotary = length * section.inertia
@@ -231,14 +235,6 @@ def _property_sets(deck: InputFile, section: _Section) -> dict[int, np.ndarray]:
     if not _has(table, "XsecJt"):  # before OpenFAST 4.1, the polar moment gave the torsion
         columns = columns.replace("XsecJt", "XsecJ0")
     return _rows(table, "PropSetID", columns.split())
-
-
-def _member_axes(direction: np.ndarray) -> np.ndarray:
-    """Return SubDyn's axes as columns (3, 3): z is along the member, and x is horizontal."""
-    z = direction / np.linalg.norm(direction)
-    level = np.hypot(*z[:2])
-    x = np.array([z[1], -z[0], 0.0]) / level if level > 1e-7 else np.array([1.0, 0.0, 0.0])
-    return np.column_stack([x, np.cross(z, x), z])
 
 
 def _section_axes(deck: InputFile, members: InputTable, k: int, axes: np.ndarray) -> np.ndarray:

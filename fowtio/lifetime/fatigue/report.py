@@ -22,6 +22,7 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import ROTOR_LOADS
 from fowtio.report.table import Table
 from fowtio.results.inputs import input_files
+from fowtio.results.report.members import member_table, mode_drawing, utilisation_drawing
 from fowtio.results.tables import assumptions, settings_table
 from model.loads.resultants import BASE_MOMENT
 
@@ -30,10 +31,15 @@ _LIMITS = (
     "Every load case is stationary. Gusts, faults, start-up and shutdown are not included.",
     "The damage adds up linearly (Palmgren-Miner). Cycles due to the change of the mean load from"
     " one load case to the next are not counted.",
-    "The verdict covers only the criteria of its table. The strength of tower, blades and hull,"
-    " and the fatigue of blades and hull, are not evaluated.",
+    "The verdict covers only the criteria of its table. The strength of tower and blades, and"
+    " the fatigue of blades, are not evaluated. Of a hull, only the tubes of an elastic frame are,"
+    " without buckling and without the hoop stress of the water pressure.",
     "Motions are the largest expected maxima of the load cases, without a safety factor. The air"
     " gap refers to the undisturbed linear wave, without run-up.",
+)
+_MEMBERS = (
+    "Stresses are nominal, and stresses and lives include their safety factors. The utilisation is"
+    " the larger of stress over strength and design life over fatigue life."
 )
 
 
@@ -106,7 +112,10 @@ def _assumptions(study: FatigueStudy) -> list[str]:
 def _drawings(study: FatigueStudy) -> Iterable[Drawing]:
     from fowtio.lifetime.fatigue.figures import drawings  # loads matplotlib
 
-    return drawings(study)
+    yield from drawings(study)
+    if (hull := study.loads.model.hull) and study.members:
+        yield mode_drawing(study.operating_point)
+        yield utilisation_drawing(hull.frame, study.members.checks, _MEMBERS)
 
 
 def _sections(sheets: dict[str, Table], notes: Sequence[str]) -> list[Section]:
@@ -118,6 +127,7 @@ def _sections(sheets: dict[str, Table], notes: Sequence[str]) -> list[Section]:
         Section("Design loads", [sheets["Design loads"], sheets.get("Long-term extremes")]),
         Section("Simulated extremes", [sheets.get("Simulated extremes")]),
         Section("Fatigue", [Figures(["design", "hindcast_damage", "damage_around"])]),
+        Section("Elastic hull", [Figures(group="members"), sheets.get("Members")]),
         Section("Moorings", [*lines, sheets.get("Broken line")]),
         Section("Basis", [Bullets("Settings", basis), Bullets("Assumptions", notes)]),
     ]
@@ -277,6 +287,8 @@ def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
     sheets["Basis"] = tables.basis_table(study)
     if study.strengths:
         sheets["Mooring lines"] = tables.line_table(study)
+    if study.members is not None:
+        sheets["Members"] = member_table(study.members.checks, _MEMBERS)
     if study.hindcast is not None:
         sheets |= hindcast_tables(study.hindcast)
     if study.moorings is not None:

@@ -18,6 +18,7 @@ from fowtio.analysis.operating_point import OperatingPoint, operating_points
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import basis_alerts, listed_cases, no_verdict, total_hours
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
+from fowtio.lifetime.fatigue.members import MemberFatigue
 from fowtio.lifetime.fatigue.simulated import SimulatedExtreme
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.hindcast.results import HindcastLoads
@@ -29,6 +30,7 @@ from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.study.site import Site
 from model.describe import brief_repr
+from model.hull.stress import YIELD_STRENGTH
 from model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
 from model.loads.lifetime import Damage
 from model.loads.sn_curves import SNCurve, sn_curve
@@ -55,6 +57,10 @@ class FatigueSettings(MooringSettings):
         Tower base; None: the tube of the mass and stiffness of the model's tower.
     concentration : float, or None
         Stress concentration; None: a girth weld ([1], eq. 8.8) as wide as the wall is thick.
+    member_concentration : float, or None
+        That at the ends of the hull's members. None takes 1, and their fatigue then cannot pass.
+    member_strength : float
+        Design strength of their steel [Pa]; by default 355 MPa over a material factor of 1.15.
     points : int
         Around the tower.
     method : str
@@ -91,6 +97,8 @@ class FatigueSettings(MooringSettings):
     design_factor: float = 3.0
     section: TubeSection | None = None
     concentration: float | None = None
+    member_concentration: float | None = None
+    member_strength: float = YIELD_STRENGTH / 1.15
     points: int = 36
     method: str = RAINFLOW
     tolerance: float = 0.01
@@ -102,7 +110,13 @@ class FatigueSettings(MooringSettings):
             raise ModelError(f"the tolerance is {100 * self.tolerance:g} %, expected 0 to 100 %")
         if self.simulations < 0:
             raise ModelError(f"the number of simulations is {self.simulations}, expected 0 or more")
-        positive = "years", "design_factor", "concentration"
+        positive = (
+            "years",
+            "design_factor",
+            "concentration",
+            "member_concentration",
+            "member_strength",
+        )
         for name in positive:
             value = getattr(self, name)
             if value is not None and not value > 0:
@@ -162,6 +176,8 @@ class LifetimeLoads:
         Of the mooring lines, without power cables.
     lines : tuple of LineFatigue
         Of those that have a fatigue curve; empty if no load case has hours.
+    members : MemberFatigue, or None
+        None unless an elastic hull has tubular members.
     moorings : MooringChecks, or None
         None without moorings, or if no load case has a safety factor.
     ultimate : UltimateLoads, or None
@@ -190,6 +206,7 @@ class LifetimeLoads:
     moorings: MooringChecks | None
     ultimate: UltimateLoads | None
     simulated: dict[str, SimulatedExtreme]
+    members: MemberFatigue | None = None
     hindcast: HindcastLoads | None = None
     interpolation: Interpolation | None = None
     site_alerts: tuple[Alert, ...] = ()

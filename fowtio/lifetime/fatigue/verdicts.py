@@ -10,6 +10,7 @@ import numpy as np
 from fowtio.alerts import ATTENTION, FAILED, PASSED, SIGNS, VERDICTS, Verdict, has_errors
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
+from fowtio.lifetime.fatigue.members import MemberFatigue
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks
@@ -75,6 +76,8 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     if not severe.cases:
         severe = study.loads
     doubt = extremes_doubt(severe)
+    if study.members is not None:
+        yield from _members(study, study.members, doubt)
     if study.moorings is not None:
         yield from _moorings(study.moorings, study.loads, doubt)
     elif study.strengths:
@@ -200,6 +203,19 @@ def _line_fatigue(study: LifetimeLoads) -> Criterion:
     elif any(line.fatigue_assumed for line in study.strengths):
         doubt = ASSUMED
     return replace(row, where=f"line {worst.line.name}", doubt=doubt)
+
+
+def _members(study: LifetimeLoads, members: MemberFatigue, doubt: str) -> Iterator[Criterion]:
+    """Yield the tubular members with the shortest life and with the largest stress."""
+    row = _life("Member fatigue life", study, members.damage, study.settings.design_factor)
+    if not row.doubt and study.settings.member_concentration is None:
+        row = replace(row, doubt="no stress concentration")
+    yield replace(row, where=members.weakest.end.name if row.value else "")
+    worst, strength = max(members.checks, key=lambda c: c.stress), study.settings.member_strength
+    row = Criterion(
+        name="Member stress", unit="Pa", limit=strength, where=worst.end.name, doubt=doubt
+    )
+    yield _below(row, worst.stress, worst.case)
 
 
 def _strength(name: str, loads: Sequence[LineLoad], doubt: str) -> Criterion:

@@ -12,6 +12,7 @@ import numpy as np
 
 from fowtio.alerts import counted, has_errors, notes_of, plausibility
 from fowtio.analysis.load_case_points import OperatingPoints
+from fowtio.analysis.members import member_stresses
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import require_type
 from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
@@ -25,14 +26,23 @@ from fowtio.report.table import number
 from fowtio.results import tables
 from fowtio.results.inputs import input_files, origin, repeat_command
 from fowtio.results.report.check_and_modes import mode_data, study_path
+from fowtio.results.report.members import (
+    MemberCheck,
+    member_table,
+    mode_drawing,
+    strength_checks,
+    utilisation_drawing,
+)
 from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import cable_data, cable_table
 from model.conventions import dof_unit
+from model.hull.stress import YIELD_STRENGTH
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.qtf import QTF
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, OFFSET
+from model.loads.statistics import stack
 from model.turbine.control.response import ROTOR_SIGNALS
 
 _CONVENTIONS = (
@@ -48,6 +58,10 @@ _CONVENTIONS = (
     "Channel names are those of OpenFAST. Tower-base loads are in the axes of the platform, yaw-"
     "bearing moments in those of the tower top, and root moments in those of the pitched blade 1.",
     "Rotations in deg, forces in kN, moments in MN m; the netCDF file in SI units and radians.",
+)
+_MEMBERS = (
+    "The stress is the expected maximum of the nominal longitudinal stress in any load case. The"
+    f" utilisation is its ratio to {YIELD_STRENGTH / 1e6:g} MPa, without safety factors."
 )
 
 
@@ -116,7 +130,8 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
     )
     if not loads:
         return document
-    sections = _sections(results)
+    members = _member_checks(results)
+    sections = _sections(results, members)
     return replace(
         document,
         details=[tables.main_loads(loads), *(b for section in sections for b in section.content)],
@@ -132,7 +147,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             command=repeat_command(results),
         ),
         sections=sections,
-        drawings=lambda: _drawings(results),
+        drawings=lambda: _drawings(results, members),
         sheets=workbook_sheets(results, spectra=sheets),
         workbook="results",
         attachments={
@@ -171,13 +186,26 @@ def _lead(results: StudyResults) -> str:
     )
 
 
-def _drawings(results: StudyResults) -> Iterator[Drawing]:
+def _member_checks(results: StudyResults) -> list[MemberCheck]:
+    """Return the expected maximum stresses in the tubes of an elastic hull."""
+    hull, stresses = results.model.hull, list(filter(None, map(member_stresses, results.loads)))
+    if hull is None or not stresses:
+        return []
+    cases = [item.case for item in results.loads]
+    return strength_checks(hull.frame, stack(stresses).largest, cases, YIELD_STRENGTH)
+
+
+def _drawings(results: StudyResults, members: Sequence[MemberCheck]) -> Iterator[Drawing]:
     from fowtio.results.report.figures import drawings  # loads matplotlib
 
-    return drawings(results, results.loads)
+    yield from drawings(results, results.loads)
+    if hull := results.model.hull:
+        yield mode_drawing(results.points[0])
+        if members:
+            yield utilisation_drawing(hull.frame, members, _MEMBERS)
 
 
-def _sections(results: StudyResults) -> list[Section]:
+def _sections(results: StudyResults, members: Sequence[MemberCheck]) -> list[Section]:
     """Return the sections of the report; the workbook has the further tables."""
     loads = results.loads
     periods = [tables.natural_periods(results), tables.damping_with_drag(loads)]
@@ -186,6 +214,10 @@ def _sections(results: StudyResults) -> list[Section]:
         Section("Response amplitude operators", [Figures(group="rao")]),
         Section("Natural periods", periods),
         *map(_load_case_section, loads),
+        Section(
+            "Elastic hull",
+            [Figures(group="members"), member_table(members, _MEMBERS) if members else None],
+        ),
         Section("Moorings", [tables.mooring_tensions(results, loads), cable_table(loads)]),
         Section(
             "Model",

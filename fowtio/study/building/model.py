@@ -24,12 +24,12 @@ from fowtio.formats.deck.qtf import (
 from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
 from fowtio.study.building.coefficients import coefficient_problems, damping_fields, with_drag
+from fowtio.study.building.hull import study_hull
 from fowtio.study.building.parts import (
     given,
     missing_inputs,
     mooring_format,
     study_additional,
-    study_hull,
     study_hydro,
     study_members,
     study_mooring,
@@ -138,7 +138,7 @@ def _read(study: Study) -> Model:
     values: dict[str, Any] = _of_deck(deck) if deck else {"dofs": _common_dofs(files, turbine)}
     members = study_members(study, deck)
     values["drag"] = drag_members(members, (deck or hydro).density)
-    values["hull"], hull_notes = study_hull(study, deck)
+    values["hull"], hull_notes = study_hull(study, deck, turbine.structure)
     try:
         model = _floater(study, turbine, values | {"hydro": hydro, "mooring": mooring})
     except CheckError as error:

@@ -8,10 +8,9 @@ from math import isfinite
 from pathlib import Path
 from typing import Any
 
-from fowtio.alerts import WARNING, Alert
-from fowtio.errors import CaseError, FormatError, Problem
+from fowtio.errors import FormatError, Problem
 from fowtio.formats.deck.deck import Deck, read_deck
-from fowtio.formats.deck.hydro import deck_bodies, deck_hydro, file_hydro
+from fowtio.formats.deck.hydro import deck_hydro, file_hydro
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.read import hydro_options, read_hydro
@@ -29,7 +28,6 @@ from fowtio.study.turbine.structure import (
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.rigid_body import RigidBody
-from model.hull.elastic import ElasticHull
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.strip.members import Members
 from model.mooring.system import MooringSystem
@@ -108,26 +106,6 @@ def mooring_format(path: Path) -> Format:
 def study_members(study: Study, deck: Deck | None) -> Members:
     """Return the members that cause drag."""
     return study.parts.members or (deck.hydrodyn.members if deck and deck.hydrodyn else Members())
-
-
-def study_hull(study: Study, deck: Deck | None) -> tuple[ElasticHull | None, list[str | Alert]]:
-    """Return the elastic hull in the water, or None for a rigid one; with notes."""
-    hull, count = deck and deck.hull, study.options.hull_modes
-    if deck is None or hull is None:
-        if count:
-            text = f"HullModes is {count}, but only a deck with SubDyn (CompSub 1) has a frame"
-            raise CaseError([Problem(text, study.path)])
-        return None, []
-    if not (count := hull.modes if count is None else count):
-        return None, ["the hull is rigid (HullModes 0)"] if hull.modes else []
-    try:
-        _ = hull.frame.mesh
-    except ValueError as error:
-        text = f"The hull is rigid, although SubDyn's file makes it elastic: {error}."
-        remedy = "Replace springs and cables by beams or rigid links, or set HullModes to 0."
-        return None, [Alert(severity=WARNING, code="rigid_hull", message=text, remedy=remedy)]
-    bodies = () if study.hydro else deck_bodies(deck, **study.hydro_options)
-    return replace(hull, members=study_members(study, deck), bodies=bodies, modes=count), []
 
 
 def study_additional(study: Study, of_deck: ConstantMatrices | None) -> ConstantMatrices | None:

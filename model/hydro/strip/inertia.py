@@ -11,6 +11,7 @@ OpenFAST, HydroDyn theory manual, section on strip theory.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import pairwise
@@ -88,6 +89,16 @@ def in_ideal_flow(shape: MemberShape) -> StripMember:
     return StripMember.of(shape, added_mass=added, buoyancy=np.zeros(2))
 
 
+def meeting_ends(
+    members: Iterable[StripMember],
+) -> dict[tuple, tuple[tuple[StripMember, int], ...]]:
+    """Return the `Joint.ends` of members by their position."""
+    ends: dict[tuple, tuple[tuple[StripMember, int], ...]] = defaultdict(tuple)
+    for member, k in ((m, k) for m in members for k in (0, 1)):
+        ends[tuple(member.points(k).round(6))] += ((member, k),)
+    return ends
+
+
 def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | None:
     """Return the members for second-order forces, or None if they do not make up the hull.
 
@@ -95,10 +106,8 @@ def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | 
     direction to the added mass of the hull in long waves.
     """
     ideal = [in_ideal_flow(m) for m in members.segments]
-    ends: dict[tuple, list[tuple[StripMember, int]]] = {}
-    for member, k in ((m, k) for m in ideal for k in (0, 1)):
-        ends.setdefault(tuple(member.points(k).round(6)), []).append((member, k))
-    joints = [Joint(ends=tuple(e), added_mass=1.0) for point, e in ends.items() if point[2] < 0]
+    ends = meeting_ends(ideal)
+    joints = [Joint(ends=e, added_mass=1.0) for point, e in ends.items() if point[2] < 0]
     elements = _joined([*(_wetted(m, members.length_scale) for m in ideal), *map(_joint, joints)])
     if not hydro.volume or abs(elements.volume.sum() / hydro.volume - 1) > _VOLUME_RTOL:
         return None

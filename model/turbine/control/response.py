@@ -83,7 +83,9 @@ class NacelleMotion:
 
     def transformed(self, dofs: tuple[str, ...], motion: NDArray) -> NacelleMotion:
         """Return it per unit of r other degrees of freedom, which cause the motions (q, r)."""
-        rows = {name: getattr(self, name) for name in ("along", "pitch", "blades", "facing", "slip")}
+        rows = {
+            name: getattr(self, name) for name in ("along", "pitch", "blades", "facing", "slip")
+        }
         moved = {name: row @ motion for name, row in rows.items() if row is not None}
         return replace(self, dofs=dofs, **moved)
 

@@ -1,0 +1,71 @@
+"""Strength and fatigue of the tubular members of an elastic hull."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+import numpy as np
+
+from fowtio.lifetime.load_table import LoadTable
+from fowtio.results.report.members import MemberCheck, strength_checks
+from model.hull.stress import POINTS
+from model.loads.lifetime import Damage, lifetime_damage
+from model.loads.sn_curves import sn_curve, thickness_factor
+
+
+@dataclass(frozen=True, eq=False)
+class MemberFatigue:
+    """The checks of all ends of tubes, and the damage around the one with the shortest life."""
+
+    checks: list[MemberCheck]
+    weakest: MemberCheck
+    damage: Damage
+
+
+def member_fatigue(
+    loads: LoadTable,
+    *,
+    detail: str,
+    concentration: float,
+    strength: float,
+    years: float,
+    factor: float,
+) -> MemberFatigue | None:
+    """Return the checks of a table of load cases; None without tubular members.
+
+    Members below still water have the S-N curve for seawater with cathodic protection.
+
+    Parameters
+    ----------
+    detail : str
+        Class of the welds in DNV-RP-C203.
+    concentration : float
+        Hot-spot stress over nominal stress, in fatigue.
+    strength : float
+        That the nominal stress with the safety factor of its load case must not exceed [Pa].
+    years, factor : float
+        Design life, and design fatigue factor.
+    """
+    stresses, hull = loads.members, loads.model.hull
+    if stresses is None or hull is None:
+        return None
+    safety = np.array([[case.safety] for case in loads.cases])
+    design = stresses.largest * (safety if safety.any() else 1.0)
+    checks, damages = [], []
+    for k, check in enumerate(strength_checks(hull.frame, design, loads.cases, strength)):
+        curve = sn_curve(detail, "seawater" if check.position[2] < 0 else "air")
+        around = np.s_[:, k * POINTS : (k + 1) * POINTS]
+        damage = lifetime_damage(
+            stresses.moments[around],
+            loads.probability,
+            curve,
+            factor=concentration * thickness_factor(curve, check.end.section.wall),
+            years=years,
+        )
+        if damage.total.any():
+            life = float(damage.life.min()) / factor
+            check = replace(check, life=life, utilisation=max(check.utilisation, years / life))
+        checks.append(check)
+        damages.append(damage)
+    weakest = int(np.argmax([damage.total.max() for damage in damages]))
+    return MemberFatigue(checks, checks[weakest], damages[weakest])

@@ -1,0 +1,157 @@
+"""The modes of an elastic hull and the utilisation of its members, as figures and tables."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import numpy as np
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.report import chart
+from fowtio.report.chart import Axis, Chart, Curve, Panel, single_panel
+from fowtio.report.drawing import Drawing
+from fowtio.report.quantities import dof_label
+from fowtio.report.table import Table, table_of
+from model.dynamics.dofs import reindex
+from model.hull.frame import BeamFrame
+from model.hull.stress import POINTS, TubeEnd, tube_ends
+
+_VIEW = np.array([[0.906, 0.423, 0.0], [-0.179, 0.383, 0.906]])  # from -y, turned and raised by 25°
+_CLASSES = {  # upper limit of the utilisation: colour
+    0.25: chart.SKY,
+    0.5: chart.GREEN,
+    0.75: chart.AMBER,
+    1.0: chart.ORANGE,
+    np.inf: "#8E0152",
+}
+_DRAWN_MODES = 6
+_AMPLITUDE = 0.07  # of a drawn mode, over the size of the hull
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class MemberCheck:
+    """The worst point at one end of a tubular member.
+
+    Attributes
+    ----------
+    position : (3,) array
+        [m]
+    stress : float
+        Largest magnitude in any load case, with its safety factor [Pa].
+    case : LoadCase
+        The load case of that stress.
+    utilisation : float
+        The larger one of strength and fatigue; the member fails above 1.
+    life : float or None
+        Fatigue life over the design fatigue factor [years]; None without a lifetime.
+    """
+
+    end: TubeEnd
+    position: np.ndarray
+    stress: float
+    case: LoadCase
+    utilisation: float
+    life: float | None = None
+
+
+def strength_checks(
+    frame: BeamFrame, stress: np.ndarray, cases: Sequence[LoadCase], strength: float
+) -> list[MemberCheck]:
+    """Compare the extreme stresses (s, p) of s load cases with a strength [Pa]."""
+    by_end = np.abs(stress).reshape(len(cases), -1, POINTS).max(axis=2).T
+    return [
+        MemberCheck(
+            end=end,
+            position=frame.joints[end.beam.joints[end.end]],
+            stress=float(values.max()),
+            case=cases[values.argmax()],
+            utilisation=float(values.max()) / strength,
+        )
+        for end, values in zip(tube_ends(frame), by_end, strict=True)
+    ]
+
+
+def member_table(checks: Sequence[MemberCheck], note: str) -> Table:
+    """Return the ends of the members, the most utilised first."""
+    cells = {
+        "Member and joint": lambda check: check.end.name,
+        "At x, y, z [m]": lambda check: ", ".join(f"{x + 0:.1f}" for x in check.position.round(1)),
+        "Stress [MPa:.1f]": lambda check: check.stress / 1e6,
+        "Load case": lambda check: check.case.name,
+        "Fatigue life [years]": lambda check: check.life,
+        "Utilisation [:.2f]": lambda check: check.utilisation,
+    }
+    if checks[0].life is None:
+        del cells["Fatigue life [years]"]
+    ranked = sorted(checks, key=lambda check: -check.utilisation)
+    return table_of("members", "Tubular members", ranked, cells, note)
+
+
+def utilisation_drawing(frame: BeamFrame, checks: Sequence[MemberCheck], caption: str) -> Drawing:
+    """Draw each half of a tube in the colour of the utilisation at its end."""
+    curves = [_lines(frame.joints[[beam.joints for beam in frame.beams]], colour=chart.PALE)]
+    low = 0.0
+    for high, colour in _CLASSES.items():
+        ends = [check.end for check in checks if low <= check.utilisation < high]
+        points = frame.joints[[end.beam.joints[:: 1 - 2 * end.end] for end in ends]].reshape(
+            -1, 2, 3
+        )
+        points[:, 1] = points.mean(axis=1)
+        label = f"{low:g} to {high:g}" if high < np.inf else "Above 1"
+        curves.append(_lines(points, colour=colour, width=4.0, label=label))
+        low = high
+    figure = Chart(panels=[_panel("Utilisation", frame, curves, chart.FULL * 0.7)])
+    return Drawing(
+        name="member_utilisation",
+        group="members",
+        title="Utilisation of the tubular members",
+        caption=f"{caption} Rigid links and other sections are grey.",
+        figure=figure,
+    )
+
+
+def mode_drawing(point: OperatingPoint) -> Drawing:
+    """Draw the deformation of the hull in the first tower mode and in its own first modes."""
+    assert point.system.hull is not None
+    body, modes = point.system.hull.body, point.modes
+    mesh = body.fields.mesh
+    element, along = np.meshgrid(np.arange(len(mesh.ends)), np.linspace(0, 1, 5), indexing="ij")
+    points = mesh.points(element, along)
+    displacement = body.displacement(points.reshape(-1, 3))[..., 6:]
+    size = _AMPLITUDE * np.ptp(points, axis=(0, 1)).max()
+    panels = []
+    for k, name in enumerate(modes.names):
+        if name in ("tower_fa1", *body.dofs[6:][: _DRAWN_MODES - 1]):
+            shape = displacement @ reindex(modes.shape[:, k], point.system.dofs, body.dofs[6:])
+            shape = size * (shape / shape.flat[np.abs(shape).argmax()]).real.reshape(points.shape)
+            curves = [_lines(points, colour=chart.PALE), _lines(points + shape)]
+            title = f"{dof_label(name)}: {modes.frequency[k] / (2 * np.pi):.3f} Hz"
+            panels.append(_panel(title, mesh.frame, curves, chart.SMALL))
+    return Drawing(
+        name="hull_modes",
+        group="members",
+        title="Modes of the hull",
+        caption=f"Deformation in the water and under the turbine ({point.label.lower()}), "
+        "exaggerated and without the rigid motion. The undeformed frame is grey.",
+        figure=Chart(panels=panels, columns=3),
+    )
+
+
+def _lines(points: np.ndarray, **style) -> Curve:
+    """Return polylines (l, p, 3) as one curve with gaps."""
+    x, y = (
+        np.pad(points @ _VIEW.T, [(0, 0), (0, 1), (0, 0)], constant_values=np.nan).reshape(-1, 2).T
+    )
+    return Curve(x=x, y=y, **style)
+
+
+def _panel(title: str, frame: BeamFrame, curves: list[Curve], width: float) -> Panel:
+    """Return an oblique view with the same scale on both axes."""
+    seen = frame.joints @ _VIEW.T
+    middle = (seen.max(axis=0) + seen.min(axis=0)) / 2
+    half = 0.6 * np.ptp(seen, axis=0).max()
+    x = Axis(low=middle[0] - half, high=middle[0] + half, label="Oblique view from −y [m]")
+    y = Axis(low=middle[1] - half, high=middle[1] + half)
+    return single_panel(title, curves, x, y, width=width, height=width - 48.0)

@@ -1,0 +1,88 @@
+"""The elastic hull of a study, from SubDyn's file or from the members of a hull file."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.errors import CaseError, Problem
+from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.hydro import deck_bodies
+from fowtio.study.building.parts import study_members
+from fowtio.study.hull.file import read_hull
+from fowtio.study.study_file import Study
+from model.hull.elastic import ElasticHull, end_loads
+from model.sizing.frame import hull_with_frame
+from model.turbine.structure.turbine import TurbineStructure
+
+_FEWEST_MODES = 6  # the static deflections under the tower base
+
+
+def study_hull(
+    study: Study, deck: Deck | None, structure: TurbineStructure
+) -> tuple[ElasticHull | None, list[str | Alert]]:
+    """Return the elastic hull in the water, or None for a rigid one; with notes.
+
+    Raises
+    ------
+    CaseError
+        The study asks for modes or member loads that it cannot have.
+    """
+    hull = deck.hull if deck else None
+    count = study.options.hull_modes
+    count = hull.modes if hull and count is None else count
+    if not count:
+        if study.options.member_loads:
+            raise _error(study, "MemberLoads needs an elastic hull; set HullModes to 15")
+        return None, ["the hull is rigid (HullModes 0)"] if hull and hull.modes else []
+    if count < _FEWEST_MODES:
+        raise _error(study, f"HullModes is {count}; expected 0, or {_FEWEST_MODES} or more")
+    if deck is None or hull is None:
+        hull = _of_hull_file(study, structure)
+    else:
+        bodies = () if study.hydro else deck_bodies(deck, **study.hydro_options)
+        hull = replace(hull, members=study_members(study, deck), bodies=bodies)
+    try:
+        _ = hull.frame.mesh
+    except ValueError as error:
+        text = f"The hull is rigid, because its frame cannot be solved: {error}."
+        remedy = "Replace springs and cables by beams or rigid links, or set HullModes to 0."
+        return None, [Alert(severity=WARNING, code="rigid_hull", message=text, remedy=remedy)]
+
+    wanted = {f"{number:g}" for number in study.options.member_loads}
+    loads = [load for load in end_loads(hull.frame) if load.beam in wanted]
+    if unknown := wanted - {load.beam for load in loads}:
+        raise _error(study, f"MemberLoads: the hull has no beam {', '.join(sorted(unknown))}")
+    hull = replace(hull, modes=count, outputs=tuple(dict.fromkeys((*hull.outputs, *loads))))
+    return hull, _distribution_notes(hull, deck)
+
+
+def _of_hull_file(study: Study, structure: TurbineStructure) -> ElasticHull:
+    base = structure.tower.base_height
+    shape = read_hull(study.hull, tower_base=base).hull if study.hull else None
+    if shape is None:
+        text = "HullModes needs a deck with SubDyn (CompSub 1), or a HullFile with dimensions"
+        raise _error(study, text)
+    try:
+        return hull_with_frame(shape, structure.platform.mass, base)
+    except ValueError as error:
+        raise _error(study, f"HullModes cannot be used with {study.hull}: {error}") from None
+
+
+def _distribution_notes(hull: ElasticHull, deck: Deck | None) -> list[str | Alert]:
+    """Say how the loads of one potential-flow body reach the members."""
+    potential = deck is None or (deck.hydrodyn and deck.hydrodyn.potential_flow)
+    if hull.bodies or not potential:
+        return []
+    if any(member.potential for member in hull.members.segments):
+        return ["the loads of the potential flow are distributed over the members by strip theory"]
+    text = (
+        "No members describe the potential-flow body, so its buoyancy and wave loads are"
+        " distributed as the mass is. The section loads of the hull are not usable."
+    )
+    remedy = "Add the members to HydroDyn with PropPot True."
+    return [Alert(severity=WARNING, code="hull_loads", message=text, remedy=remedy)]
+
+
+def _error(study: Study, text: str) -> CaseError:
+    return CaseError([Problem(text, study.path)])

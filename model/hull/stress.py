@@ -1,0 +1,54 @@
+"""Nominal longitudinal stresses around the ends of tubular members."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+import numpy as np
+from numpy.typing import NDArray
+from scipy.linalg import block_diag
+
+from model.hull.elastic import SectionLoad, end_load
+from model.hull.frame import Beam, BeamFrame
+from model.hull.sections import BeamSection
+
+POINTS = 8
+"""Around a section, as DNV-RP-C203 asks for a tubular joint; the first lies on its x axis."""
+YIELD_STRENGTH = 355e6  # Pa, of the structural steel S355
+
+
+class TubeEnd(NamedTuple):
+    """The start (0) or the end (1) of a tubular member."""
+
+    beam: Beam
+    end: int
+
+    @property
+    def name(self) -> str:
+        """As SubDyn's channels begin: M7J1."""
+        return f"M{self.beam.name}J{self.end + 1}"
+
+    @property
+    def section(self) -> BeamSection:
+        """That of the element at this end."""
+        return self.beam.sections[-self.end]
+
+
+def tube_ends(frame: BeamFrame) -> list[TubeEnd]:
+    """Return both ends of every member with a circular section."""
+    tubes = (beam for beam in frame.beams if beam.sections[0].stress is not None)
+    return [TubeEnd(beam, end) for beam in tubes for end in (0, 1)]
+
+
+def stress_channels(frame: BeamFrame) -> tuple[list[SectionLoad], list[str], NDArray]:
+    """Return s section loads, the names of c stresses, and these per unit of the loads (c, s).
+
+    There are `POINTS` stresses for each of the `tube_ends`, from the axial force and both moments.
+    """
+    ends, angle = tube_ends(frame), 2 * np.pi * np.arange(POINTS) / POINTS
+    around = np.column_stack([np.ones(POINTS), np.sin(angle), -np.cos(angle)])
+    return (
+        [end_load(*end, component) for end in ends for component in (2, 3, 4)],
+        [f"{end.name}Stress{k + 1}" for end in ends for k in range(POINTS)],
+        block_diag(*(around * end.section.stress for end in ends)),
+    )
