@@ -33,6 +33,9 @@ def differences(first: object, second: object, name: str = "") -> list[str]:
         prefix, keys = f"{name}." if name else "", [item.name for item in fields(first)]
         pairs = ((getattr(first, key), getattr(second, key), prefix + key) for key in keys)
         return [difference for pair in pairs for difference in differences(*pair)]
+    if isinstance(first, tuple) and isinstance(second, tuple):  # they may be ragged
+        same = len(first) == len(second) and not any(map(differences, first, second))
+        return [] if same else [name]
     return [] if np.array_equal(np.asarray(first), np.asarray(second)) else [name]
 
 

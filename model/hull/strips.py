@@ -27,13 +27,37 @@ def wave_elements(
     """Return the elements of added mass and wave loads, in strips that end at some nodes (n, 3).
 
     With `estimate` the members in the potential flow are included. Their columns scatter waves as
-    the thickest of them does.
+    the thickest of them does. Water flows around the ends of a column, so all columns have the
+    same share of their two-dimensional added mass: that which gives the hull its own in surge.
     """
-    own = {member: replace(member, buoyancy=_NO_BUOYANCY) for member in members.segments}
     ideal = [member for member in members.segments if member.potential and estimate]
-    columns = [member.wetted() for member in ideal if member.pierces and member.upright]
+    whole = _with_ideal_flow(members, ideal, hydro, nodes, 1.0)
+    if not (whole and any(member.upright for member in ideal)):
+        return whole
+    without = _with_ideal_flow(members, ideal, hydro, nodes, 0.0)
+    assert without is not None
+    low, high = (elements.added_mass[:, 0, 0].sum() for elements in (without, whole))
+    share = np.interp(hydro.added_mass[0, 0, 0], [low, high], [0.0, 1.0])
+    elements = _with_ideal_flow(members, ideal, hydro, nodes, share)
+    if elements is None or elements.diffracting is None:
+        return elements
+    return replace(elements, diffracting=elements.diffracting * (1 + share) / 2)
+
+
+def _with_ideal_flow(
+    members: Members,
+    ideal: list[StripMember],
+    hydro: HydroCoefficients,
+    nodes: NDArray,
+    share: float,
+) -> InertiaElements | None:
+    """Return the elements; columns among the `ideal` have a share of their added mass."""
+    own = {member: replace(member, buoyancy=_NO_BUOYANCY) for member in members.segments}
     for member in ideal:
-        own[member] = replace(in_ideal_flow(member), diffracts=member.pierces and member.upright)
+        strip = in_ideal_flow(member)
+        factor = share if member.upright else 1.0
+        scatters = member.upright and member.start[2] < 0 <= member.end[2]
+        own[member] = replace(strip, added_mass=factor * strip.added_mass, diffracts=scatters)
     joints = []
     for joint in members.joints:
         ends = tuple((own.get(member, member), end) for member, end in joint.ends)
@@ -41,7 +65,7 @@ def wave_elements(
             joints.append(Joint(ends=ends, added_mass=_FACE_OF_DISK))
         else:
             joints.append(replace(joint, ends=ends))
-    thickest = max((column.diameters[1] for column in columns), default=0.0)
+    thickest = max((m.wetted().diameters[1] for m in own.values() if m.diffracts), default=0.0)
     wetted = Members(tuple(own.values()), tuple(joints), members.diffraction_diameter or thickest)
     return inertia_elements(wetted, hydro.density, hydro.gravity, hydro.length_scale, nodes)
 

@@ -18,7 +18,7 @@ from model.dynamics.dofs import reindex
 from model.hull.frame import BeamFrame
 from model.hull.stress import POINTS, TubeEnd, tube_ends
 
-_VIEW = np.array([[0.906, 0.423, 0.0], [-0.179, 0.383, 0.906]])  # from -y, turned and raised by 25°
+_VIEW = np.array([[0.966, 0.259, 0.0], [-0.109, 0.408, 0.906]])  # from -y: 15° aside, 25° above
 _CLASSES = {  # upper limit of the utilisation: colour
     0.25: chart.SKY,
     0.5: chart.GREEN,
