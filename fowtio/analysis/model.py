@@ -20,7 +20,7 @@ from model.dynamics.force import ConstantMatrices, Force, force_problems
 from model.dynamics.rigid_body import RigidBody, joined
 from model.dynamics.settings import Settings
 from model.environment.current import Current
-from model.hull.elastic import ElasticHull, HullModes
+from model.hull.elastic import ElasticHull
 from model.hull.loads import HullLoads
 from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
 from model.hydro.drag.elements import DragMembers, no_drag
@@ -391,7 +391,7 @@ class Model:
         """The equations of the modes of an elastic hull; None for a rigid one."""
         if self.hull is None:
             return None
-        modes = HullModes(self.hull, self.hydro, self.mooring)
+        modes = self.hull.modes_in(self.hydro, self.mooring)
         return HullLoads(modes, modes.body, self.options.low_frequency_excitation)
 
     def yawed(self, yaw_error: float) -> TurbineStructure:

@@ -27,7 +27,7 @@ from scipy.linalg import eigh
 from model.describe import brief_repr
 from model.dynamics.dofs import PLATFORM, Dofs
 from model.dynamics.rigid_body import RigidBody
-from model.hull.frame import Beam, BeamFrame, Fields, rigid_motion
+from model.hull.frame import Beam, BeamFrame, Fields, rigid_motion, work
 from model.hull.strips import hydrostatic_elements, wave_elements
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.strip.members import Members
@@ -90,6 +90,13 @@ class ElasticHull:
     outputs: tuple[SectionLoad, ...] = ()
 
     __repr__ = brief_repr
+
+    def modes_in(self, hydro: HydroCoefficients, mooring: MooringSystem | None) -> HullModes:
+        """Return the modes in some water and moorings; those of the last call are kept."""
+        known = vars(self).get("_modes")
+        if known is None or known.hydro is not hydro or known.mooring is not mooring:
+            known = vars(self)["_modes"] = HullModes(self, hydro, mooring)
+        return known
 
 
 def end_load(beam: Beam, end: int, component: int) -> SectionLoad:
@@ -160,6 +167,7 @@ class HullModes:
     def __init__(self, hull: ElasticHull, hydro: HydroCoefficients, mooring: MooringSystem | None):
         self.hull = hull
         self.hydro = hydro
+        self.mooring = mooring
         mesh = hull.frame.mesh
         self.in_waves = wave_elements(hull.members, hydro, mesh.nodes, estimate=not hull.bodies)
         self.in_still_water = hydrostatic_elements(
@@ -169,15 +177,21 @@ class HullModes:
         self._collect_masses()
         self._mean_axes = self._weights_of_mean_axes()
 
-        motion = mesh.unit.at(self.points, self.anchors)
-        dry = self.weight > 0
-        damping = mesh.damping(work(motion[dry], self.mass[dry] @ motion[dry]))
-        rigid = self._rigid_part(mesh.unit)
-        relative = motion - rigid_motion(self.points) @ rigid
-        shapes = _reduced(work(relative, self.mass @ relative), mesh.stiffness, rigid, hull.modes)
+        where = self.points, self.anchors
+        damping = mesh.damping(
+            mesh.mass_matrix(*where, self.mass * (self.weight > 0)[:, None, None])
+        )
+        # The mass of the deformation, which is the displacement less that of the mean axes
+        rigid, of_axes = self._rigid_part(mesh.unit), rigid_motion(self.points)
+        momentum = self.mass @ of_axes
+        coupling = mesh.unit.work_of(*where, momentum) @ rigid
+        mass = mesh.mass_matrix(*where, self.mass) - coupling - coupling.T
+        mass += rigid.T @ work(of_axes, momentum) @ rigid
+        shapes = _reduced(mass, mesh.stiffness, rigid, hull.modes)
 
         self.dofs = tuple(f"hull{k + 1}" for k in range(shapes.shape[1]))
-        displacement = (relative @ shapes)[:, :3].reshape(3 * len(relative), -1)
+        unscaled = Deformations((), mesh.influence(shapes, ()), rigid @ shapes)
+        displacement = unscaled.motion(*where)[:, :3, 6:].reshape(-1, len(self.dofs))
         self.shapes = shapes / displacement[np.abs(displacement).argmax(axis=0)].diagonal()
         self.stiffness = self.shapes.T @ mesh.stiffness @ self.shapes
         self.damping = self.shapes.T @ damping @ self.shapes
@@ -218,7 +232,7 @@ class HullModes:
     def _rigid_part(self, fields: Fields) -> NDArray:
         """Return the motion (6, r) of the mean axes in some fields."""
         points, anchors, weights = self._mean_axes
-        return work(weights, fields.at(points, anchors))
+        return fields.work_of(points, anchors, weights).T
 
     def with_influence(self, loads: Sequence[SectionLoad]) -> Deformations:
         """Return the modes, followed by the influence fields of some section loads."""
@@ -231,11 +245,6 @@ class HullModes:
         fields = frame.mesh.influence(self.shapes, at_ends)
         dofs = (*PLATFORM.dofs, *self.dofs, *(load.name for load in loads))
         return Deformations(dofs, fields, self._rigid_part(fields))
-
-
-def work(motion: NDArray, loads: NDArray) -> NDArray:
-    """Return the work (r, s) of loads (p, c, s) on the motions (p, c, r) of their points."""
-    return np.tensordot(motion, loads, ((0, 1), (0, 1)))
 
 
 def _translational(matrices: NDArray) -> NDArray:

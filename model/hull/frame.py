@@ -106,7 +106,19 @@ class Fields:
         """
         anchors = np.reshape(points if anchors is None else anchors, (-1, 3))
         element, at_node, shapes = self.mesh.sampling(np.reshape(points, (-1, 3)), anchors)
-        return shapes @ np.stack([self.inside, self.nodal])[at_node.astype(int), element]
+        return shapes @ np.stack([self.inside, self.nodal])[at_node, element]
+
+    def work_of(self, points: NDArray, anchors: NDArray, loads: NDArray) -> NDArray:
+        """Return the work (r, s) of loads (p, 6, s) at points, without evaluating the fields."""
+        element, at_node, shapes = self.mesh.sampling(points, anchors)
+        on_ends = np.zeros((2, *self.nodal.shape[:2], loads.shape[2]))
+        np.add.at(on_ends, (at_node, element), shapes.mT @ loads)
+        return work(self.inside, on_ends[0]) + work(self.nodal, on_ends[1])
+
+
+def work(motion: NDArray, loads: NDArray) -> NDArray:
+    """Return the work (r, s) of loads (p, c, s) on the motions (p, c, r) of their points."""
+    return np.tensordot(motion, loads, ((0, 1), (0, 1)))
 
 
 def rigid_motion(points: ArrayLike) -> NDArray:
@@ -159,7 +171,7 @@ class FrameMesh:
         values = self._constrained_motions()
         self.unit = Fields(self, values, values)
         self.end_loads = self._element_stiffness() @ values
-        self.stiffness = np.tensordot(values, self.end_loads, ((0, 1), (0, 1)))
+        self.stiffness = work(values, self.end_loads)
 
     def _groups(self, links: NDArray) -> NDArray:
         """Label the nodes (n,) that some elements join, counting the tower base as a link."""
@@ -220,7 +232,7 @@ class FrameMesh:
         return self.nodes[self.ends[element, 0]] + xi[..., None] * self.chord[element]
 
     def sampling(self, points: NDArray, anchors: NDArray) -> tuple[NDArray, NDArray, NDArray]:
-        """Return the element (p,) nearest to anchors (p, 3), and whether at one of its nodes.
+        """Return the element (p,) nearest to anchors (p, 3), and 1 at one of its nodes, else 0.
 
         The third array is the global motion (p, 6, 12) of the points per motion of its ends.
         """
@@ -232,7 +244,7 @@ class FrameMesh:
             xi = xi[np.arange(len(points)), element]
             from_axis = rigid_motion(points - self.points(element, xi)) @ self.turn[element].mT
             shapes = from_axis @ self.shapes(element, xi)[0]
-            self._samplings[key] = element, np.abs(xi - 0.5) > 0.5 - _AT_NODE, shapes
+            self._samplings[key] = element, np.intp(np.abs(xi - 0.5) > 0.5 - _AT_NODE), shapes
         return self._samplings[key]
 
     def masses(self) -> list[RigidBody]:
@@ -249,6 +261,13 @@ class FrameMesh:
             )
             for share, point in zip(length * _WEIGHTS / 2, own, strict=True)
         ]
+
+    def mass_matrix(self, points: NDArray, anchors: NDArray, mass: NDArray) -> NDArray:
+        """Return the mass matrix (d, d) of masses (p, 6, 6) about their points."""
+        element, _, shapes = self.sampling(points, anchors)
+        of_elements = np.zeros((len(self.ends), 12, 12))
+        np.add.at(of_elements, element, shapes.mT @ mass @ shapes)
+        return work(self.unit.nodal, of_elements @ self.unit.nodal)
 
     def damping(self, mass: NDArray) -> NDArray:
         """Return the modal damping (d, d) of the frame with a mass matrix (d, d)."""

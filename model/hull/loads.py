@@ -16,7 +16,8 @@ from numpy.typing import NDArray
 from model.conventions import skew, weight_stiffness
 from model.dynamics.excitation import Excitation
 from model.dynamics.force import ConstantMatrices, Force, LinearTerms
-from model.hull.elastic import Deformations, HullModes, work
+from model.hull.elastic import Deformations, HullModes
+from model.hull.frame import work
 from model.hydro.forces import PotentialFlow
 from model.hydro.morison import wave_force_on
 from model.mooring.system import mooring_state

@@ -20,7 +20,7 @@ from numpy.typing import NDArray
 
 from model.dynamics.dofs import PLATFORM, reindex
 from model.dynamics.excitation import Excitation, calm
-from model.dynamics.force import ForceChannels, LinearisedForce
+from model.dynamics.force import ForceChannels, LinearisedForce, LinearTerms
 from model.hull.elastic import SectionLoad
 from model.hull.loads import HullLoads
 from model.hydro.drag.elements import steady_drag
@@ -123,7 +123,11 @@ class MemberLoads:
                 added = np.zeros(
                     (len(coefficients), len(omega), len(rows), loads.shape[-2]), complex
                 )
-                added[..., :6] = -self.direct[rows] @ terms.impedance(grid.omega, at)[..., :6]
+                matrices = {"damping": terms.damping, "dynamic_stiffness": terms.dynamic_stiffness}
+                own = {
+                    k: self.direct[rows] @ m[..., :6] for k, m in matrices.items() if m is not None
+                }
+                added[..., :6] = -LinearTerms(**own).impedance(grid.omega, at)
                 if terms.excitation is not None:
                     added[..., d:] = self.direct[rows] @ terms.excitation[:, at]
                 loads = loads + np.moveaxis(added if leading else added[0], -3, -1)

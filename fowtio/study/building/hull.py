@@ -75,7 +75,10 @@ def _distribution_notes(hull: ElasticHull, deck: Deck | None) -> list[str | Aler
     if hull.bodies or not potential:
         return []
     if any(member.potential for member in hull.members.segments):
-        return ["the loads of the potential flow are distributed over the members by strip theory"]
+        return [
+            "the loads of the potential-flow body are distributed over the members by strip theory;"
+            " on OC4 this changes σ of the section loads by -31 to +11 %"
+        ]
     text = (
         "No members describe the potential-flow body, so its buoyancy and wave loads are"
         " distributed as the mass is. The section loads of the hull are not usable."

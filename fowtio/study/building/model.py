@@ -146,6 +146,7 @@ def _read(study: Study) -> Model:
 
     mooring, mooring_notes = with_line_dynamics(mooring, study.options.line_dynamics)
     model = replace(model, mooring=mooring)
+    _ = model.hull_loads  # all load cases and copies of the model share the reduced frame
     model, turbine_notes = with_turbine(model, study, as_read, turbine, files)
     model, qtf_notes = _with_second_order(model, study, deck)
     cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
