@@ -82,6 +82,7 @@ nav:
       - Several floaters with shared moorings: how-to/farms.md
       - Site conditions and cost: how-to/site_and_fatigue.md
       - Simulate time series: how-to/simulate.md
+      - Elastic hull and member loads: how-to/elastic_hull.md
       - Sweep design parameters: how-to/sweep.md
       - Optimisation: how-to/optimisation.md
       - FMU for co-simulation: how-to/fmu.md
@@ -115,12 +116,14 @@ nav:
       - Aeroelastic turbine: theory/turbine.md
       - Closed-loop operation: theory/operation.md
       - Turbines without blade data: theory/linear_turbine.md
+      - Elastic hull: theory/hull_frame.md
       - Hydrodynamic coefficients: theory/coefficients.md
       - Coefficient database: theory/database.md
       - Inside the FMU: theory/fmu_model.md
   - Validation:
       - Scorecard: validation/validation.md
       - Physics and statistics: validation/simulation.md
+      - Elastic hull: validation/hull_validation.md
       - One input at a time: validation/differential.md
       - Hydrodynamics and mooring: validation/validation_examples.md
       - Turbine and controller: validation/turbine_validation.md

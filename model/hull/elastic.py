@@ -38,6 +38,7 @@ COMPONENTS = ("FKxe", "FKye", "FKze", "MKxe", "MKye", "MKze")
 """The loads in a section, as SubDyn names them."""
 MEMBER_CHANNEL = re.compile(rf"M(\d+)([NJ])(\d)({'|'.join(COMPONENTS)})", re.IGNORECASE)
 """The name of a section load: member, N and a node of SubDyn's list or J and a joint, component."""
+_LEVERS = np.repeat([[1.0], [2.0]], 3, axis=0)  # m; torsion does not displace the axis of a beam
 _DEPENDENT = 1e-9  # of the strain energy of a shape, below which the others already span it
 
 
@@ -90,6 +91,11 @@ class ElasticHull:
     outputs: tuple[SectionLoad, ...] = ()
 
     __repr__ = brief_repr
+
+    @property
+    def is_estimated(self) -> bool:
+        """Whether members give the distribution of the loads of one potential-flow body."""
+        return not self.bodies and any(member.potential for member in self.members.segments)
 
     def modes_in(self, hydro: HydroCoefficients, mooring: MooringSystem | None) -> HullModes:
         """Return the modes in some water and moorings; those of the last call are kept."""
@@ -144,7 +150,7 @@ class HullModes:
     Attributes
     ----------
     dofs : tuple of str
-        "hull1" and so on; each has a largest displacement of 1 m.
+        "hull1" and so on; each has a largest displacement of 1 m, or rotation of 0.5 rad.
     body : Deformations
         Of the platform motions and the modes.
     stiffness, damping : (k, k) array
@@ -169,9 +175,9 @@ class HullModes:
         self.hydro = hydro
         self.mooring = mooring
         mesh = hull.frame.mesh
-        self.in_waves = wave_elements(hull.members, hydro, mesh.nodes, estimate=not hull.bodies)
+        self.in_waves = wave_elements(hull.members, hydro, mesh.nodes, estimate=hull.is_estimated)
         self.in_still_water = hydrostatic_elements(
-            hull.members, hydro, mesh.nodes, estimate=not hull.bodies
+            hull.members, hydro, mesh.nodes, estimate=hull.is_estimated
         )
         self.lines, self.fairleads = _with_separate_fairleads(mooring)
         self._collect_masses()
@@ -191,7 +197,7 @@ class HullModes:
 
         self.dofs = tuple(f"hull{k + 1}" for k in range(shapes.shape[1]))
         unscaled = Deformations((), mesh.influence(shapes, ()), rigid @ shapes)
-        displacement = unscaled.motion(*where)[:, :3, 6:].reshape(-1, len(self.dofs))
+        displacement = (_LEVERS * unscaled.motion(*where)[..., 6:]).reshape(-1, len(self.dofs))
         self.shapes = shapes / displacement[np.abs(displacement).argmax(axis=0)].diagonal()
         self.stiffness = self.shapes.T @ mesh.stiffness @ self.shapes
         self.damping = self.shapes.T @ damping @ self.shapes

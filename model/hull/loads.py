@@ -13,13 +13,14 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import NDArray
 
-from model.conventions import skew, weight_stiffness
+from model.conventions import point_motion, skew, weight_stiffness
 from model.dynamics.excitation import Excitation
 from model.dynamics.force import ConstantMatrices, Force, LinearTerms
 from model.hull.elastic import Deformations, HullModes
 from model.hull.frame import work
+from model.hydro.coefficients import infinite_added_mass
 from model.hydro.forces import PotentialFlow
-from model.hydro.morison import wave_force_on
+from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
 from model.mooring.system import mooring_state
 
 _UP = np.array([0.0, 0.0, 1.0])
@@ -49,17 +50,37 @@ class HullLoads(Force):
         self.dofs = body.dofs
         self.low_frequency = low_frequency
         self.at_fairleads = body.displacement(modes.fairleads)[..., 6:]
+        self.at_masses = body.motion(modes.points, modes.anchors)
         self.at_strips = body.displacement(modes.in_waves.position) if modes.in_waves else None
         self.at_bodies = [body.motion(np.zeros(3), anchor)[0] for anchor, _ in modes.hull.bodies]
+        self.flows = [
+            (b.hydro, at) for b, at in zip(modes.hull.bodies, self.at_bodies, strict=True)
+        ]
+        self.missing_mass: NDArray | float = 0.0
+        if modes.in_waves and modes.hull.is_estimated:
+            self._add_remainder(modes.in_waves)
         self.beyond_rigid = np.ones((len(self.dofs),) * 2)
         self.beyond_rigid[:6, :6] = 0.0
         self._lines: tuple[bytes, tuple[NDArray, NDArray]] | None = None
+
+    def _add_remainder(self, strips: InertiaElements) -> None:
+        """Distribute what the strips lack of the potential flow as mass and added mass are.
+
+        Tendons draw the axes of the platform motions to their fairleads, where it would act else.
+        """
+        hydro = self.modes.hydro
+        momentum = work(self.at_masses[..., :6], self.modes.mass @ self.at_masses)
+        of_mass = np.linalg.solve(momentum[:, :6], momentum)
+        self.flows.append((hydro, of_mass))
+        self.at_strips = self.at_strips - point_motion(strips.position) @ of_mass
+        missing = infinite_added_mass(hydro) - added_mass_of(strips)
+        self.missing_mass = of_mass.T @ missing @ of_mass
 
     @cached_property
     def constant(self) -> ConstantMatrices:
         """Return structure, masses, added mass at infinite frequency, weight and hydrostatics."""
         modes, hydro = self.modes, self.modes.hydro
-        motion = self.body.motion(modes.points, modes.anchors)
+        motion = self.at_masses
         loads = [(motion[:, :3], -np.outer(modes.weight, _UP))]
         for (anchor, body), moved in zip(modes.hull.bodies, self.at_bodies, strict=True):
             lift = hydro.density * hydro.gravity * (body.volume or 0.0)
@@ -86,7 +107,7 @@ class HullLoads(Force):
         return ConstantMatrices(
             "elastic hull",
             self.dofs,
-            mass=work(motion, modes.mass @ motion) * self.beyond_rigid,
+            mass=(work(motion, modes.mass @ motion) + self.missing_mass) * self.beyond_rigid,
             damping=damping,
             stiffness=stiffness * self.beyond_rigid,
             force=force,
@@ -134,7 +155,7 @@ class HullLoads(Force):
         return force - stiffness[:, 6:] @ position[6:], stiffness
 
     def linearise(self, position: NDArray, excitation: Excitation) -> LinearTerms:
-        """Return the wave loads, the radiation memory of separate bodies, and the lines."""
+        """Return the wave loads, the radiation memory, and the lines."""
         omega, heading, hydro = excitation.omega, excitation.heading, self.modes.hydro
         terms = LinearTerms(stiffness=self.static(position)[1])
         if self.modes.in_waves and len(heading):
@@ -150,7 +171,7 @@ class HullLoads(Force):
             terms += LinearTerms(excitation=force.transpose(1, 2, 0))
         d = 6 + len(self.modes.dofs)
         beyond_rigid = self.beyond_rigid[:, :d]
-        for (_, body), moved in zip(self.modes.hull.bodies, self.at_bodies, strict=True):
+        for body, moved in self.flows:
             flow = PotentialFlow(body.refined, low_frequency=self.low_frequency)
             own = flow.linearise(position, excitation)
             terms += LinearTerms(

@@ -63,7 +63,7 @@ class MemberLoads:
         body = modes.with_influence(loads)
         self.loads = HullLoads(modes, body, system.low_frequency)
         self.position = reindex(mean.offset, system.dofs, body.dofs)
-        self.moving = system.hull.dofs if modes.hull.bodies else PLATFORM.dofs
+        self.moving = system.hull.dofs if self.loads.flows else PLATFORM.dofs
 
         # These amplitudes of the modes move the tower base as the influence fields do.
         k = len(modes.dofs)

@@ -125,7 +125,11 @@ def free_cylinder(component, drag=0.0):
     modes = hull.modes_in(hydro, None)
     loads = HullLoads(modes, modes.body)
     body = joined([keel, *frame.mesh.masses()])
-    parts = [platform_contribution(body, G, ""), hydrostatic_contribution(hydro, ""), loads.constant]
+    parts = [
+        platform_contribution(body, G, ""),
+        hydrostatic_contribution(hydro, ""),
+        loads.constant,
+    ]
     system = floating(loads.dofs, parts, hydro, drag_members(members, RHO), [loads])
     system = replace(system, hull=loads)
     mean = equilibrium(system)
@@ -190,7 +194,9 @@ def test_a_mode_of_the_hull_needs_only_its_matrices():
     """A free-free mode is uncoupled from heave, and both keep their frequencies."""
     hydro = _spar()[1]
     matrices = {"mass": np.diag([4e6, 1e5]), "stiffness": np.diag([1e6, 9e5])}
-    system = floating(("heave", "bending"), [ConstantMatrices("", ("heave", "bending"), **matrices)], hydro)
+    system = floating(
+        ("heave", "bending"), [ConstantMatrices("", ("heave", "bending"), **matrices)], hydro
+    )
     modes = natural_modes(system, equilibrium(system))
     assert modes.names == ("heave", "bending")
     assert modes.frequency == pytest.approx([0.5, 3.0])

@@ -57,6 +57,7 @@ OF_COMMANDS = {
         [f"modes {_OC4}/oc4_files.fowt --wind-speeds 0,8,11,14,18,24"],
         "campbell.png",
     ),
+    "elastic_hull": (["run validation/oc4_elastic/oc4_elastic.fowt"], "hull_modes.png"),
     "hulls": (
         [
             "init . --example-hulls",

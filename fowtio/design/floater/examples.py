@@ -26,6 +26,11 @@ EXAMPLES = {  # the study file, and the patterns of the files that it needs
         "oc3_spar/oc3_fast7.fowt",
         "fast7/without_water input/hydro input/MAP.dat reference",
     ),
+    "oc4_elastic": (
+        "oc4_elastic/oc4_elastic.fowt",
+        "input ../oc4_deepcwind/input/[AID]* ../oc4_deepcwind/input/ServoDyn.dat "
+        "../oc4_deepcwind/input/rotor.txt",
+    ),
     "oc3_spar": ("oc3_spar/oc3.fowt", _FIVE_MEGAWATT),
     "iti_barge": ("iti_barge/iti.fowt", _FIVE_MEGAWATT),
     "mit_tlp": ("mit_tlp/tlp.fowt", _FIVE_MEGAWATT),
@@ -87,6 +92,8 @@ def _copy_example(name: str, folder: Path) -> Path:
         for path in study.parent.glob(pattern):
             relative = path.relative_to(study.parent).as_posix()
             copy_path(path, folder / _OTHER_EXAMPLE.sub("", relative))
+    for path in list(folder.glob("input/*.fst")):
+        write_file(path, _OTHER_EXAMPLE.sub("../", path.read_text(encoding="utf-8")))
     has_records = any(folder.glob("reference/*"))  # an installed package has no time series
     for path in list(folder.glob("*.fowt")):
         text = _OTHER_EXAMPLE.sub("", path.read_text(encoding="utf-8"))

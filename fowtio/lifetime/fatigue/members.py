@@ -24,6 +24,7 @@ class MemberFatigue:
 
 def member_fatigue(
     loads: LoadTable,
+    probability: np.ndarray,
     *,
     detail: str,
     concentration: float,
@@ -37,6 +38,8 @@ def member_fatigue(
 
     Parameters
     ----------
+    probability : (s,) array
+        Fractions of the life in the load cases; all zero to omit the fatigue.
     detail : str
         Class of the welds in DNV-RP-C203.
     concentration : float
@@ -57,7 +60,7 @@ def member_fatigue(
         around = np.s_[:, k * POINTS : (k + 1) * POINTS]
         damage = lifetime_damage(
             stresses.moments[around],
-            loads.probability,
+            probability,
             curve,
             factor=concentration * thickness_factor(curve, check.end.section.wall),
             years=years,

@@ -18,7 +18,7 @@ from fowtio.analysis.operating_point import OperatingPoint, operating_points
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import basis_alerts, listed_cases, no_verdict, total_hours
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.members import MemberFatigue
+from fowtio.lifetime.fatigue.members import MemberFatigue, member_fatigue
 from fowtio.lifetime.fatigue.simulated import SimulatedExtreme
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.hindcast.results import HindcastLoads
@@ -176,8 +176,6 @@ class LifetimeLoads:
         Of the mooring lines, without power cables.
     lines : tuple of LineFatigue
         Of those that have a fatigue curve; empty if no load case has hours.
-    members : MemberFatigue, or None
-        None unless an elastic hull has tubular members.
     moorings : MooringChecks, or None
         None without moorings, or if no load case has a safety factor.
     ultimate : UltimateLoads, or None
@@ -206,7 +204,6 @@ class LifetimeLoads:
     moorings: MooringChecks | None
     ultimate: UltimateLoads | None
     simulated: dict[str, SimulatedExtreme]
-    members: MemberFatigue | None = None
     hindcast: HindcastLoads | None = None
     interpolation: Interpolation | None = None
     site_alerts: tuple[Alert, ...] = ()
@@ -233,6 +230,20 @@ class LifetimeLoads:
     def has_verdict(self) -> bool:
         """Whether the damage is that of a lifetime, so that fatigue lives are reported."""
         return bool(self.tower.total.any()) and not self.objections
+
+    @cached_property
+    def members(self) -> MemberFatigue | None:
+        """Strength and fatigue of the tubes of an elastic hull; None without any."""
+        settings = self.settings
+        return member_fatigue(
+            self.loads,
+            self.loads.probability * self.has_verdict,
+            detail=settings.detail,
+            concentration=settings.member_concentration or 1.0,
+            strength=settings.member_strength,
+            years=settings.years,
+            factor=settings.design_factor,
+        )
 
     @property
     def coverage(self) -> float:

@@ -17,7 +17,6 @@ from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
-from fowtio.lifetime.fatigue.members import member_fatigue
 from fowtio.lifetime.fatigue.results import FatigueSettings, LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.simulated import SimulatedExtreme, with_simulations
 from fowtio.lifetime.fatigue.ultimate import ultimate_loads
@@ -205,14 +204,6 @@ def fatigue_study(
         tower=tower,
         strengths=strengths,
         lines=tuple(_line_fatigue(loads, strengths, settings)),
-        members=member_fatigue(
-            loads,
-            detail=settings.detail,
-            concentration=settings.member_concentration or 1.0,
-            strength=settings.member_strength,
-            years=settings.years,
-            factor=settings.design_factor,
-        ),
         moorings=_mooring_checks(loads, strengths, settings, ropes),
         ultimate=ultimate,
         hindcast=over_record,

@@ -124,8 +124,9 @@ def mode_drawing(point: OperatingPoint) -> Drawing:
     panels = []
     for k, name in enumerate(modes.names):
         if name in ("tower_fa1", *body.dofs[6:][: _DRAWN_MODES - 1]):
-            shape = displacement @ reindex(modes.shape[:, k], point.system.dofs, body.dofs[6:])
-            shape = size * (shape / shape.flat[np.abs(shape).argmax()]).real.reshape(points.shape)
+            amplitude = reindex(modes.shape[:, k], point.system.dofs, body.dofs[6:])
+            amplitude = (amplitude / amplitude[np.abs(amplitude).argmax()]).real
+            shape = size * (displacement @ amplitude).reshape(points.shape)
             curves = [_lines(points, colour=chart.PALE), _lines(points + shape)]
             title = f"{dof_label(name)}: {modes.frequency[k] / (2 * np.pi):.3f} Hz"
             panels.append(_panel(title, mesh.frame, curves, chart.SMALL))

@@ -56,6 +56,9 @@ def build_farm(study: Study | str | Path) -> Farm:
             "The decks of the floaters have different waves; all floaters get those of the first."
         )
         notes.append(_alert(text, "Give the sea as a load case of a study."))
+    if layout.mooring and any(model.hull for model in models.values()):
+        text = "The section loads of an elastic hull lack the forces of shared mooring lines."
+        notes.append(_alert(text, "Use them for the motions only, or set HullModes to 0."))
     floaters = []
     for entry in layout.floaters:
         deck = entry.deck or study.deck

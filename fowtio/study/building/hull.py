@@ -74,7 +74,7 @@ def _distribution_notes(hull: ElasticHull, deck: Deck | None) -> list[str | Aler
     potential = deck is None or (deck.hydrodyn and deck.hydrodyn.potential_flow)
     if hull.bodies or not potential:
         return []
-    if any(member.potential for member in hull.members.segments):
+    if hull.is_estimated:
         return [
             "the loads of the potential-flow body are distributed over the members by strip theory;"
             " on OC4 this changes σ of the section loads by -31 to +11 %"
