@@ -392,7 +392,7 @@ class Model:
         if self.hull is None:
             return None
         modes = self.hull.modes_in(self.hydro, self.mooring)
-        return HullLoads(modes, modes.body, self.options.low_frequency_excitation)
+        return HullLoads(modes, modes.body, self.platform, self.options.low_frequency_excitation)
 
     def yawed(self, yaw_error: float) -> TurbineStructure:
         """Return the structure with the wind at an angle [rad] to the axis of the nacelle."""

@@ -73,8 +73,8 @@ def init(
     study: Annotated[
         str,
         option(
-            "oc4, oc4_files, oc4_elastic, oc3_fast7, oc3_spar, iti_barge, mit_tlp, semi_10mw, table31,"
-            " table34"
+            "oc4, oc4_files, oc4_elastic, oc3_fast7, oc3_spar, iti_barge, mit_tlp, semi_10mw,"
+            " table31, table34"
             " or table38"
         ),
     ] = "oc4",

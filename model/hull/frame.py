@@ -45,12 +45,15 @@ class Beam:
         The local x, y and z as rows; z runs from start to end.
     sections : tuple of BeamSection
         One for each of its elements, which are equally long.
+    ends : tuple of BeamSection
+        At the joints, if it tapers.
     """
 
     name: str
     joints: tuple[int, int]
     axes: NDArray
     sections: tuple[BeamSection, ...]
+    ends: tuple[BeamSection, ...] = ()
 
 
 def beam_axes(direction: NDArray) -> NDArray:
@@ -244,7 +247,8 @@ class FrameMesh:
             xi = xi[np.arange(len(points)), element]
             from_axis = rigid_motion(points - self.points(element, xi)) @ self.turn[element].mT
             shapes = from_axis @ self.shapes(element, xi)[0]
-            self._samplings[key] = element, np.intp(np.abs(xi - 0.5) > 0.5 - _AT_NODE), shapes
+            at_node = np.abs(xi - 0.5) > 0.5 - _AT_NODE
+            self._samplings[key] = element, at_node.astype(int), shapes
         return self._samplings[key]
 
     def masses(self) -> list[RigidBody]:

@@ -13,14 +13,15 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import NDArray
 
-from model.conventions import point_motion, skew, weight_stiffness
+from model.conventions import point_motion, rigid_mass, skew, weight_stiffness
 from model.dynamics.excitation import Excitation
 from model.dynamics.force import ConstantMatrices, Force, LinearTerms
+from model.dynamics.rigid_body import RigidBody
 from model.hull.elastic import Deformations, HullModes
 from model.hull.frame import work
 from model.hydro.coefficients import infinite_added_mass
 from model.hydro.forces import PotentialFlow
-from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
+from model.hydro.morison import wave_force_on
 from model.mooring.system import mooring_state
 
 _UP = np.array([0.0, 0.0, 1.0])
@@ -44,9 +45,12 @@ class HullLoads(Force):
 
     name = "loads on the elastic hull"
 
-    def __init__(self, modes: HullModes, body: Deformations, low_frequency: str = "hold"):
+    def __init__(
+        self, modes: HullModes, body: Deformations, platform: RigidBody, low_frequency: str = "hold"
+    ):
         self.modes = modes
         self.body = body
+        self.platform = platform
         self.dofs = body.dofs
         self.low_frequency = low_frequency
         self.at_fairleads = body.displacement(modes.fairleads)[..., 6:]
@@ -56,32 +60,34 @@ class HullLoads(Force):
         self.flows = [
             (b.hydro, at) for b, at in zip(modes.hull.bodies, self.at_bodies, strict=True)
         ]
-        self.missing_mass: NDArray | float = 0.0
+        # What the parts lack of the rigid hull is distributed as their masses are. It must not act
+        # on the platform motions, because tendons draw those to their fairleads.
+        self.momentum = work(self.at_masses[..., :6], modes.mass @ self.at_masses)
+        self.as_masses = np.linalg.solve(self.momentum[:, :6], self.momentum)
         if modes.in_waves and modes.hull.is_estimated:
-            self._add_remainder(modes.in_waves)
+            self.flows.append((modes.hydro, self.as_masses))
+            self.at_strips = self.at_strips - point_motion(modes.in_waves.position) @ self.as_masses
         self.beyond_rigid = np.ones((len(self.dofs),) * 2)
         self.beyond_rigid[:6, :6] = 0.0
         self._lines: tuple[bytes, tuple[NDArray, NDArray]] | None = None
-
-    def _add_remainder(self, strips: InertiaElements) -> None:
-        """Distribute what the strips lack of the potential flow as mass and added mass are.
-
-        Tendons draw the axes of the platform motions to their fairleads, where it would act else.
-        """
-        hydro = self.modes.hydro
-        momentum = work(self.at_masses[..., :6], self.modes.mass @ self.at_masses)
-        of_mass = np.linalg.solve(momentum[:, :6], momentum)
-        self.flows.append((hydro, of_mass))
-        self.at_strips = self.at_strips - point_motion(strips.position) @ of_mass
-        missing = infinite_added_mass(hydro) - added_mass_of(strips)
-        self.missing_mass = of_mass.T @ missing @ of_mass
 
     @cached_property
     def constant(self) -> ConstantMatrices:
         """Return structure, masses, added mass at infinite frequency, weight and hydrostatics."""
         modes, hydro = self.modes, self.modes.hydro
         motion = self.at_masses
-        loads = [(motion[:, :3], -np.outer(modes.weight, _UP))]
+        platform = self.platform
+        rigid = rigid_mass(platform.mass, platform.centre, platform.inertia)
+        missing = rigid + infinite_added_mass(hydro) - self.momentum[:, :6]
+        mass = work(motion, modes.mass @ motion) + self.as_masses.T @ missing @ self.as_masses
+        relative = motion[:, :3] - motion[:, :3, :6] @ self.as_masses
+        loads = [
+            (relative, -np.outer(modes.weight, _UP)),
+            (
+                point_motion([platform.centre]) @ self.as_masses,
+                -platform.mass * hydro.gravity * _UP[None],
+            ),
+        ]
         for (anchor, body), moved in zip(modes.hull.bodies, self.at_bodies, strict=True):
             lift = hydro.density * hydro.gravity * (body.volume or 0.0)
             centre = np.append(np.asarray(body.centre_of_buoyancy)[:2], anchor[2])
@@ -107,7 +113,7 @@ class HullLoads(Force):
         return ConstantMatrices(
             "elastic hull",
             self.dofs,
-            mass=(work(motion, modes.mass @ motion) + self.missing_mass) * self.beyond_rigid,
+            mass=mass * self.beyond_rigid,
             damping=damping,
             stiffness=stiffness * self.beyond_rigid,
             force=force,

@@ -29,13 +29,14 @@ class BeamSection:
         Mass, and rotary inertia about x, y and z.
     stress : (3,) array or None
         Largest nominal stress of a tube per axial force, and per moment about x and y.
-    wall : float
-        Thickness of a tube.
+    diameter, wall : float
+        Of a tube.
     """
 
     rigidity: NDArray
     inertia: NDArray
     stress: NDArray | None = None
+    diameter: float = 0.0
     wall: float = 0.0
 
 
@@ -66,7 +67,7 @@ def tube_section(
         young, shear, density, area, sheared, sheared, moment, moment, 2 * moment, 2 * moment
     )
     fibre = diameter / 2 / moment
-    return replace(section, stress=np.array([1 / area, fibre, fibre]), wall=wall)
+    return replace(section, stress=np.array([1 / area, fibre, fibre]), diameter=diameter, wall=wall)
 
 
 def box_section(

@@ -30,8 +30,8 @@ class TubeEnd(NamedTuple):
 
     @property
     def section(self) -> BeamSection:
-        """That of the element at this end."""
-        return self.beam.sections[-self.end]
+        """That at the joint."""
+        return (self.beam.ends or self.beam.sections)[-self.end]
 
 
 def tube_ends(frame: BeamFrame) -> list[TubeEnd]:

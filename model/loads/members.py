@@ -61,7 +61,7 @@ class MemberLoads:
         self.mean = mean
         modes = system.hull.modes
         body = modes.with_influence(loads)
-        self.loads = HullLoads(modes, body, system.low_frequency)
+        self.loads = HullLoads(modes, body, system.hull.platform, system.low_frequency)
         self.position = reindex(mean.offset, system.dofs, body.dofs)
         self.moving = system.hull.dofs if self.loads.flows else PLATFORM.dofs
 
@@ -77,8 +77,14 @@ class MemberLoads:
         self.drags = {}
         for cutoff in {0.0, *system.drag.cutoff}:
             morison = platform_drag(system, linear_drag_model(drag), cutoff)
-            damping = reindex(system.quadratic_motion, PLATFORM.dofs, body.dofs)
-            on_members = replace(morison, body=body, quadratic_motion=None if cutoff else damping)
+            # AddBQuad does no work on the fields, but its speeds are among the coefficients.
+            count = 6 if cutoff else len(system.quadratic_damping)
+            on_members = replace(
+                morison,
+                body=body,
+                quadratic_damping=np.zeros((count, count)),
+                quadratic_motion=np.zeros((count, len(body.dofs))),
+            )
             self.drags[DragCoefficients(morison).name] = on_members
         self._in_waves: tuple[bytes, NDArray] | None = None
 

@@ -56,16 +56,23 @@ def hull_with_frame(hull: Hull, mass: float, base_height: float) -> ElasticHull:
     joints: dict[tuple[float, ...], int] = {}
 
     def beam(number: int, start: NDArray, end: NDArray, sections: list[BeamSection]) -> Beam:
+        """The sections are those of the start, of the elements, and of the end."""
         first, last = (joints.setdefault(tuple(p.round(6)), len(joints)) for p in (start, end))
-        return Beam(str(number), (first, last), beam_axes(end - start), tuple(sections))
+        return Beam(
+            str(number),
+            (first, last),
+            beam_axes(end - start),
+            tuple(sections[1:-1]),
+            (sections[0], sections[-1]),
+        )
 
     beams: list[Beam] = []
     for member in hull.members:
         for low, high in pairwise(sorted(stations[member])):
-            sections = [_section(member, low + x * (high - low)) for x in (0.25, 0.75)]
+            sections = [_section(member, low + x * (high - low)) for x in (0, 0.25, 0.75, 1)]
             beams.append(beam(len(beams) + 1, member.points(low), member.points(high), sections))
     for start, end in (link for link in links if not np.allclose(*link)):
-        beams.append(beam(len(beams) + 1, start, end, [rigid_section(0.0)]))
+        beams.append(beam(len(beams) + 1, start, end, [rigid_section(0.0)] * 3))
     points = np.array(list(joints))
     base = int(np.linalg.norm(points - [0.0, 0.0, base_height], axis=1).argmin())
     return ElasticHull(

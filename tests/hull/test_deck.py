@@ -9,6 +9,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.members import member_stresses
 from fowtio.errors import CaseError, FormatError
 from fowtio.formats.deck.hydro import deck_bodies, deck_hydro
 from fowtio.formats.openfast.edit import set_values
@@ -152,17 +153,64 @@ def test_a_frame_that_needs_a_spring_is_rigid_and_reported(tmp_path):
     assert {"rigid_hull", "not_modelled"} <= {alert.code for alert in results.alerts}
 
 
-def test_a_member_without_stiffness_is_refused_with_its_line(tmp_path):
-    deck = changed_deck(tmp_path, "SubDyn.dat", lambda text: text.replace("1 2.1e11", "1 0"))
-    with pytest.raises(FormatError, match=r"line 94.*positive stiffness"):
+@pytest.mark.parametrize(
+    ("old", "new", "words"),
+    [
+        ("1 2.1e11", "1 0", "line 94.*positive stiffness"),
+        ("1.6 0.0175", "1.6 1.0", "line 101.*a wall that fits"),
+        ("31 27 28", "28 27 28", "line 124.*each MemberID once"),
+        ("\n3 -0.00000", "\n2 -0.00000", "line 32.*each JointID once"),
+    ],
+)
+def test_an_impossible_frame_is_refused_with_its_line(tmp_path, old, new, words):
+    deck = changed_deck(tmp_path, "SubDyn.dat", lambda text: text.replace(old, new))
+    with pytest.raises(FormatError, match=words):
         fowtio.build(deck)
+
+
+def test_the_stress_of_a_tapered_member_is_that_at_its_joint(tmp_path):
+    """The main column widens from 6.5 m by 30 mm, and bends fore-aft at its top."""
+    deck = changed_deck(tmp_path, "SubDyn.dat", lambda t: t.replace("1 1 2 1 1 1c", "1 1 2 1 2 1c"))
+    result = fowtio.analyse(fowtio.build(deck))[0]
+    modulus = np.pi / 32 * (6.5**4 - 6.44**4) / 6.5
+    by_hand = result.statistics["M1N1MKye"].std / modulus
+    # The axial force adds up to 0.4 %.
+    assert member_stresses(result)["M1J1Stress1"].std == pytest.approx(by_hand, rel=0.005)
+
+
+def test_drag_with_a_filter_below_the_waves_gives_the_loads_of_plain_drag(model, tmp_path):
+    def filtered(text):
+        return text.replace(
+            "0.67     1.00      0        0.00       1.00", "0.67 1.00 0 1e-4 0.5", 1
+        )
+
+    other = fowtio.build(changed_deck(tmp_path, "HydroDyn.dat", filtered))
+    assert other.drag.cutoff.any()
+    plain, other = (
+        fowtio.analyse(each.with_value("options.drag_model", "relative"))[0].statistics
+        for each in (model, other)
+    )
+    assert_same_statistics(plain, other, 0.005)
+
+
+@pytest.mark.extended
+def test_a_tension_leg_platform_keeps_its_mass_if_that_of_its_frame_differs():
+    """The ballast of the hull file lies 2.6 m above that of the deck."""
+    study = fowtio.load(CASE.parent / "mit_tlp" / "tlp.fowt")
+    study = replace(study, hull=study.path.with_name("hull.toml"))
+    tlp = fowtio.build(with_options(study, hull_modes=15))
+    rigid, stiff = (
+        fowtio.analyse(each, tlp.cases[:1]) for each in (replace(tlp, hull=None), stiffened(tlp))
+    )
+    assert "hull_loads" in {alert.code for alert in stiff.alerts}
+    assert_same_statistics(rigid[0].statistics, stiff[0].statistics, 0.005)
 
 
 @pytest.mark.parametrize(
     ("options", "words"),
     [
         ({"hull_modes": 3}, "HullModes is 3"),
-        ({"member_loads": (2,)}, "no beam 2"),
+        ({"member_loads": (2,)}, "2 is no beam"),
         ({"hull_modes": 0, "member_loads": (1,)}, "needs an elastic hull"),
     ],
 )
@@ -175,12 +223,12 @@ def test_impossible_options_are_refused(model, options, words):
 def test_the_verdict_has_the_stress_and_the_fatigue_of_the_members(cli, tmp_path):
     """The stress of the main column follows by hand from its section loads in waves along x."""
     study = with_options(fowtio.load(STUDY), member_loads=(1,))
-    mild, severe = study.cases
-    cases = [mild, replace(severe, sea=replace(severe.sea, heading=0.0))]
+    *mild, severe = study.cases
+    cases = [*mild, replace(severe, sea=replace(severe.sea, heading=0.0))]
     settings = fowtio.FatigueSettings(member_concentration=2.0)
     life = fowtio.fatigue_study(study, cases=cases, settings=settings)
     column = next(check for check in life.members.checks if check.end.name == "M1J1")
-    loads = life.loads.statistics.take(1)
+    loads = life.loads.statistics.take(2)
     area, modulus = np.pi * 6.47 * 0.03, np.pi / 32 * (6.5**4 - 6.44**4) / 6.5
     by_hand = -loads["M1J1FKze"].mean / area + loads.largest[loads.index("M1J1MKye")] / modulus
     # The axial force varies by 1 % of this stress.
@@ -202,6 +250,7 @@ def test_the_state_space_and_the_fmu_have_the_modes_and_the_section_loads(cli, m
     hertz = np.abs(np.linalg.eigvals(space.A)) / (2 * np.pi)
     assert np.abs(hertz - 0.8046).min() < 0.005  # OpenFAST's first hull mode
     assert set(GOVERNING) < set(space.outputs)
+    assert space.check.passed
     run = cli("fmu", DECK, "--check", "--details", "-o", tmp_path / "elastic.fmu")
     assert run.code == 0
     assert "M5N1FKze" in run.out

@@ -123,8 +123,8 @@ def free_cylinder(component, drag=0.0):
     keel = RigidBody(mass=KEEL_MASS, centre=frame.joints[0], inertia=np.zeros((3, 3)))
     hull = ElasticHull(frame=frame, masses=(AttachedMass(keel.centre, keel),), members=members)
     modes = hull.modes_in(hydro, None)
-    loads = HullLoads(modes, modes.body)
     body = joined([keel, *frame.mesh.masses()])
+    loads = HullLoads(modes, modes.body, body)
     parts = [
         platform_contribution(body, G, ""),
         hydrostatic_contribution(hydro, ""),

@@ -1,4 +1,4 @@
-"""The figures of docs/validation/hull_validation.md: `python -m validation.scripts.elastic_hull PART`.
+"""The figures of hull_validation.md: `python -m validation.scripts.elastic_hull PART`.
 
 modes          natural frequencies against OpenFAST's linearisation
 waves          motions and section loads against the stored record, in its waves

@@ -96,7 +96,8 @@ def state_space(
     if steady_wind or (loop == "open" and model.controller is not None and case.parked is None):
         case = replace(case, turbulence=None)
     settings = settings or (model.source.study.settings if model.source else Settings())
-    assembly = assemble_model(model, [case], fitting_settings(settings))
+    # The wave loads on members are interpolated, and their phases turn fast in short waves.
+    assembly = assemble_model(model, [case], fitting_settings(settings, 6 if model.hull else 1))
     require_plausible(assembly_alerts(assembly), case.name)
     results = StudyResults.of(assembly, solve_cases(assembly))
     found = _best_fit(results.loads[0], headings, closed=loop == "closed")
@@ -148,6 +149,7 @@ def _of_result(
         fit_rotor=fit_rotor,
         long_shift=long_shift,
         jointly=result.model.hull is None,  # the loads on all modes and members would take minutes
+        sea=1.0 * (waves.omega < equations.band[1]),  # a state space must suit any sea
     )
     loads = waves.loads(equations, result.omega, indices)
     loop = rotor_loop(result, reduction, closed=closed)

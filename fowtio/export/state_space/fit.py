@@ -24,9 +24,9 @@ from model.state_space.reduction import Reduction, reduce_equations
 from model.system.response import Response
 
 
-def fitting_settings(settings: Settings) -> Settings:
+def fitting_settings(settings: Settings, refinement: int = 1) -> Settings:
     """Return settings with the default grid, which covers the band and resolves all modes."""
-    count = max(settings.frequency_count, Settings().frequency_count)
+    count = max(settings.frequency_count, refinement * Settings().frequency_count)
     return replace(
         settings, frequencies=(), frequency_low=None, frequency_high=None, frequency_count=count
     )
@@ -45,13 +45,13 @@ class SolvedCase:
         """Fit the terms that depend on the frequency; see `reduce_equations`."""
         result = self.result
         log.info(f"fitting the state space: {result.point.label}")
+        options.setdefault("sea", result.response.excitation.wave_spectrum.sum(axis=0))
         return reduce_equations(
             with_closed_loop(result, self.equations),
             self.waves,
             columns,
             data=result.model.hydro.omega,
             natural=result.point.modes.frequency,
-            sea=result.response.excitation.wave_spectrum.sum(axis=0),
             **options,
         )
 

@@ -170,7 +170,8 @@ def _members(
     kinds = members.column("MType") if _has(members, "MType") else ["1"] * len(members)
     kinds = [kind.lower().rstrip("c") for kind in kinds]
     tables = {kind: _property_sets(deck, _SECTIONS[kind]) for kind in _SECTIONS if kind in kinds}
-    numbers = np.transpose([members.integers(name) for name in _MEMBERS.split()[:5]])
+    numbers = np.transpose([members.integers(name) for name in _MEMBERS.split()[1:5]])
+    labels = _labels(members, "MemberID")
     divisions = max(deck.integer("NDiv", 1), 1)
     shear = np.repeat([_NO_SHEAR if deck.integer("FEMMod", 3) == 1 else 1.0, 1.0], [2, 4])
     for k, (kind, line) in enumerate(zip(kinds, members.numbers_of_lines, strict=True)):
@@ -178,8 +179,8 @@ def _members(
             continue
         if kind not in tables:
             raise FormatError(deck.path, line, "MType 1, 1c, 1r, 2, 3, 4 or 5", kind)
-        start, end = (_look_up(index, n, "JointID", deck, line) for n in numbers[k, 1:3])
-        first, last = (_look_up(tables[kind], n, "PropSetID", deck, line) for n in numbers[k, 3:])
+        start, end = (_look_up(index, n, "JointID", deck, line) for n in numbers[k, :2])
+        first, last = (_look_up(tables[kind], n, "PropSetID", deck, line) for n in numbers[k, 2:])
         if not (chord := joints[end] - joints[start]).any():
             raise FormatError(deck.path, line, "a member between two positions", "zero length")
         axes = beam_axes(chord).T
@@ -187,15 +188,25 @@ def _members(
             axes = _section_axes(deck, members, k, axes)
         count = 1 if kind in (_CABLE, _LINK) else divisions
         sections = []
-        for properties in np.linspace(first, last, 2 * count + 1)[1::2]:
+        for properties in (first, *np.linspace(first, last, 2 * count + 1)[1::2], last):
             with np.errstate(all="ignore"):
                 section = _SECTIONS[kind].section(*properties)
-            if not ((section.rigidity > 0).all() and (section.inertia >= 0).all()):
+            too_thick = kind in ("1", "1r") and 2 * properties[-1] > properties[3:-1].min()
+            if too_thick or not ((section.rigidity > 0).all() and (section.inertia >= 0).all()):
                 found = " ".join(f"{value:g}" for value in properties)
-                expected = f"a member with a positive stiffness ({_SECTIONS[kind].columns})"
+                expected = f"a positive stiffness and a wall that fits ({_SECTIONS[kind].columns})"
                 raise FormatError(deck.path, line, expected, found)
             sections.append(replace(section, rigidity=section.rigidity * shear))
-        yield kind, Beam(str(numbers[k, 0]), (start, end), axes.T, tuple(sections))
+        yield (
+            kind,
+            Beam(
+                str(labels[k]),
+                (start, end),
+                axes.T,
+                tuple(sections[1:-1]),
+                (sections[0], sections[-1]),
+            ),
+        )
 
 
 def _element_bodies(kind: str, beam: Beam, joints: np.ndarray) -> Iterator[RigidBody]:
@@ -218,7 +229,17 @@ def _has(table: InputTable, column: str) -> bool:
 
 def _rows(table: InputTable, key: str, columns: list[str]) -> dict[int, np.ndarray]:
     values = np.transpose([table.numbers(name) for name in columns])
-    return dict(zip(table.integers(key).tolist(), values, strict=True))
+    return dict(zip(_labels(table, key), values, strict=True))
+
+
+def _labels(table: InputTable, key: str) -> list[int]:
+    """Return the column that identifies the rows; raise FormatError if a number repeats."""
+    labels = table.integers(key).tolist()
+    for k, label in enumerate(labels):
+        if label in labels[:k]:
+            line = table.numbers_of_lines[k]
+            raise FormatError(table.path, line, f"each {key} once", f"{label} again")
+    return labels
 
 
 def _look_up(rows: dict[int, _Row], label: int, key: str, deck: InputFile, line: int) -> _Row:

@@ -12,6 +12,8 @@ from model.hull.stress import POINTS
 from model.loads.lifetime import Damage, lifetime_damage
 from model.loads.sn_curves import sn_curve, thickness_factor
 
+MAX_SHOWN_LIFE = 1e6  # years
+
 
 @dataclass(frozen=True, eq=False)
 class MemberFatigue:
@@ -66,7 +68,7 @@ def member_fatigue(
             years=years,
         )
         if damage.total.any():
-            life = float(damage.life.min()) / factor
+            life = min(float(damage.life.min()) / factor, MAX_SHOWN_LIFE)
             check = replace(check, life=life, utilisation=max(check.utilisation, years / life))
         checks.append(check)
         damages.append(damage)

@@ -38,8 +38,9 @@ _LIMITS = (
     " gap refers to the undisturbed linear wave, without run-up.",
 )
 _MEMBERS = (
-    "Stresses are nominal, and stresses and lives include their safety factors. The utilisation is"
-    " the larger of stress over strength and design life over fatigue life."
+    "The stress is nominal and includes its safety factor. The life includes the stress"
+    " concentration and the design fatigue factor. The utilisation is the larger of stress over"
+    " strength and design life over fatigue life."
 )
 
 

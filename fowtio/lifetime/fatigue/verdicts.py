@@ -10,7 +10,7 @@ import numpy as np
 from fowtio.alerts import ATTENTION, FAILED, PASSED, SIGNS, VERDICTS, Verdict, has_errors
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
-from fowtio.lifetime.fatigue.members import MemberFatigue
+from fowtio.lifetime.fatigue.members import MAX_SHOWN_LIFE, MemberFatigue
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks
@@ -19,7 +19,6 @@ from fowtio.report.table import Table, table_of
 from model.loads.lifetime import Damage
 from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET
 
-MAX_SHOWN_LIFE = 1e6  # years
 NO_LIMIT = "no limit"
 ASSUMED = "strength assumed"
 

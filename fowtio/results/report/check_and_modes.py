@@ -14,12 +14,13 @@ from fowtio.alerts import counted, first_few, has_errors, notes_of
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
 from fowtio.formats.deck.account.entries import UNKNOWN, UNREAD, Entry
 from fowtio.formats.deck.account.rules import NO_EFFECT, NOT_MODELLED, USED
-from fowtio.report.document import Block, Bullets, Cover, Document, Rows, Section
+from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Rows, Section
 from fowtio.results import tables
 from fowtio.results.checks import assembly_alerts, second_order_sources
 from fowtio.results.checks.inputs import applied_account
 from fowtio.results.inputs import input_files, origin
 from fowtio.results.report.campbell import assembly_campbell, campbell_drawing, campbell_section
+from fowtio.results.report.members import mode_drawing
 from model.describe import quantity
 from model.dynamics.force import ConstantMatrices
 from model.hydro.morison import added_mass_of
@@ -71,9 +72,15 @@ def modes_document(assembly: OperatingPoints) -> Document:
             " damping excludes viscous drag, which depends on the sea state.",
             inputs=input_files(assembly.model),
         ),
-        sections=[campbell_section(diagram), Section("Natural periods", periods)],
+        sections=[
+            campbell_section(diagram),
+            Section("Natural periods", [*periods, Figures(group="members")]),
+        ],
         sheets=[("Campbell", diagram.tables()), ("Natural periods", periods)],
-        drawings=lambda: [campbell_drawing(diagram)],
+        drawings=lambda: [
+            campbell_drawing(diagram),
+            *(mode_drawing(point) for point in assembly.points[:1] if point.system.hull),
+        ],
     )
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 
@@ -78,8 +78,10 @@ def member_table(checks: Sequence[MemberCheck], note: str) -> Table:
     cells = {
         "Member and joint": lambda check: check.end.name,
         "At x, y, z [m]": lambda check: ", ".join(f"{x + 0:.1f}" for x in check.position.round(1)),
+        "Diameter [m:.2f]": lambda check: check.end.section.diameter,
+        "Wall [mm:.1f]": lambda check: 1e3 * check.end.section.wall,
         "Stress [MPa:.1f]": lambda check: check.stress / 1e6,
-        "Load case": lambda check: check.case.name,
+        "Load case of the stress": lambda check: check.case.name,
         "Fatigue life [years]": lambda check: check.life,
         "Utilisation [:.2f]": lambda check: check.utilisation,
     }
@@ -102,13 +104,18 @@ def utilisation_drawing(frame: BeamFrame, checks: Sequence[MemberCheck], caption
         label = f"{low:g} to {high:g}" if high < np.inf else "Above 1"
         curves.append(_lines(points, colour=colour, width=4.0, label=label))
         low = high
-    figure = Chart(panels=[_panel("Utilisation", frame, curves, chart.FULL * 0.7)])
+    panel = _panel("Utilisation", frame, curves, chart.FULL * 0.7)
+    worst = max(checks, key=lambda check: check.utilisation)
+    x, y = _VIEW @ worst.position
+    label = f"Largest: {worst.utilisation:.3g} at {worst.end.name}"
+    mark = Curve(x=x[None], y=y[None], label=label, colour=chart.INK, marker="circle", width=9.0)
+    plot = replace(panel.plots[0], curves=[*curves, mark])
     return Drawing(
         name="member_utilisation",
         group="members",
         title="Utilisation of the tubular members",
-        caption=f"{caption} Rigid links and other sections are grey.",
-        figure=figure,
+        caption=f"{caption} The view is oblique, from −y. Rigid links and other sections are grey.",
+        figure=Chart(panels=[replace(panel, plots=[plot])]),
     )
 
 
@@ -121,13 +128,16 @@ def mode_drawing(point: OperatingPoint) -> Drawing:
     points = mesh.points(element, along)
     displacement = body.displacement(points.reshape(-1, 3))[..., 6:]
     size = _AMPLITUDE * np.ptp(points, axis=(0, 1)).max()
+    diameter = np.array([section.diameter for section in mesh.sections])
     panels = []
     for k, name in enumerate(modes.names):
         if name in ("tower_fa1", *body.dofs[6:][: _DRAWN_MODES - 1]):
             amplitude = reindex(modes.shape[:, k], point.system.dofs, body.dofs[6:])
             amplitude = (amplitude / amplitude[np.abs(amplitude).argmax()]).real
             shape = size * (displacement @ amplitude).reshape(points.shape)
-            curves = [_lines(points, colour=chart.PALE), _lines(points + shape)]
+            moved = points + shape
+            curves = [_lines(points, colour=chart.PALE), _lines(moved, width=1.0)]
+            curves.append(_lines(moved[diameter > diameter.max() / 2], width=3.5))
             title = f"{dof_label(name)}: {modes.frequency[k] / (2 * np.pi):.3f} Hz"
             panels.append(_panel(title, mesh.frame, curves, chart.SMALL))
     return Drawing(
@@ -135,7 +145,8 @@ def mode_drawing(point: OperatingPoint) -> Drawing:
         group="members",
         title="Modes of the hull",
         caption=f"Deformation in the water and under the turbine ({point.label.lower()}), "
-        "exaggerated and without the rigid motion. The undeformed frame is grey.",
+        "exaggerated, without the rigid motion, and seen obliquely from −y. Members of more than"
+        " half the largest diameter are bold, and the undeformed frame is grey.",
         figure=Chart(panels=panels, columns=3),
     )
 
@@ -153,6 +164,6 @@ def _panel(title: str, frame: BeamFrame, curves: list[Curve], width: float) -> P
     seen = frame.joints @ _VIEW.T
     middle = (seen.max(axis=0) + seen.min(axis=0)) / 2
     half = 0.6 * np.ptp(seen, axis=0).max()
-    x = Axis(low=middle[0] - half, high=middle[0] + half, label="Oblique view from −y [m]")
-    y = Axis(low=middle[1] - half, high=middle[1] + half)
-    return single_panel(title, curves, x, y, width=width, height=width - 48.0)
+    x = Axis(low=middle[0] - half, high=middle[0] + half, label="Across the view [m]")
+    y = Axis(low=middle[1] - half, high=middle[1] + half, label="Up the view [m]")
+    return single_panel(title, curves, x, y, width=width, height=width - 60.0)

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
+
+import numpy as np
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.errors import CaseError, Problem
@@ -11,10 +14,12 @@ from fowtio.formats.deck.hydro import deck_bodies
 from fowtio.study.building.parts import study_members
 from fowtio.study.hull.file import read_hull
 from fowtio.study.study_file import Study
+from model.dynamics.rigid_body import RigidBody, joined
 from model.hull.elastic import ElasticHull, end_loads
 from model.sizing.frame import hull_with_frame
 from model.turbine.structure.turbine import TurbineStructure
 
+_SAME_CENTRE = 0.02  # of the size of the frame
 _FEWEST_MODES = 6  # the static deflections under the tower base
 
 
@@ -52,9 +57,23 @@ def study_hull(
     wanted = {f"{number:g}" for number in study.options.member_loads}
     loads = [load for load in end_loads(hull.frame) if load.beam in wanted]
     if unknown := wanted - {load.beam for load in loads}:
-        raise _error(study, f"MemberLoads: the hull has no beam {', '.join(sorted(unknown))}")
+        text = f"MemberLoads: {', '.join(sorted(unknown))} is no beam of the hull"
+        raise _error(study, f"{text}; rigid links, cables and springs have no section loads")
     hull = replace(hull, modes=count, outputs=tuple(dict.fromkeys((*hull.outputs, *loads))))
-    return hull, _distribution_notes(hull, deck)
+    return hull, [*_distribution_notes(hull, deck), *_other_masses(hull, structure.platform)]
+
+
+def _other_masses(hull: ElasticHull, platform: RigidBody) -> Iterator[Alert]:
+    """Yield a warning if the masses on the frame do not have the platform's centre of mass."""
+    own = joined([*hull.frame.mesh.masses(), *(mass.body for mass in hull.masses)])
+    distance = np.linalg.norm(own.centre - platform.centre)
+    if distance > _SAME_CENTRE * np.ptp(hull.frame.joints, axis=0).max():
+        text = (
+            f"The centre of the masses on the frame lies {distance:.2g} m from that of the"
+            " platform. The difference is spread over the hull, so the section loads are uncertain."
+        )
+        remedy = "Give the frame the walls and the ballast of the platform."
+        yield Alert(severity=WARNING, code="hull_loads", message=text, remedy=remedy)
 
 
 def _of_hull_file(study: Study, structure: TurbineStructure) -> ElasticHull:
