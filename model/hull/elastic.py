@@ -175,9 +175,14 @@ class HullModes:
         self.hydro = hydro
         self.mooring = mooring
         mesh = hull.frame.mesh
-        self.in_waves = wave_elements(hull.members, hydro, mesh.nodes, estimate=hull.is_estimated)
+        # An influence field jumps at its section, so no strip may span one.
+        sections = [
+            mesh.ends[element, index // 6] for element, index in self._at_ends(hull.outputs)
+        ]
+        nodes = np.vstack([hull.frame.joints, mesh.nodes[sections]])
+        self.in_waves = wave_elements(hull.members, hydro, nodes, estimate=hull.is_estimated)
         self.in_still_water = hydrostatic_elements(
-            hull.members, hydro, mesh.nodes, estimate=hull.is_estimated
+            hull.members, hydro, nodes, estimate=hull.is_estimated
         )
         self.lines, self.fairleads = _with_separate_fairleads(mooring)
         self._collect_masses()
@@ -205,7 +210,7 @@ class HullModes:
 
     def _collect_masses(self) -> None:
         """Set the `points` with their `anchors`, `mass` and `weight`."""
-        of_beams = (AttachedMass(body.centre, body) for body in self.hull.frame.mesh.masses())
+        of_beams = (AttachedMass(body.centre, body) for body in self.hull.frame.mesh.masses)
         anchors, bodies = zip(*of_beams, *self.hull.masses, strict=True)
         mass = np.zeros((len(bodies), 6, 6))
         mass[:, :3, :3] = np.multiply.outer([body.mass for body in bodies], np.eye(3))
@@ -240,15 +245,19 @@ class HullModes:
         points, anchors, weights = self._mean_axes
         return fields.work_of(points, anchors, weights).T
 
-    def with_influence(self, loads: Sequence[SectionLoad]) -> Deformations:
-        """Return the modes, followed by the influence fields of some section loads."""
+    def _at_ends(self, loads: Sequence[SectionLoad]) -> list[tuple[int, int]]:
+        """Return the element of each section load, and its index among the loads on its ends."""
         frame, at_ends = self.hull.frame, []
         counts = {beam.name: len(beam.sections) for beam in frame.beams}
         for load in loads:
             node = round(load.along * counts[load.beam])
             last = node == counts[load.beam]
             at_ends.append((frame.mesh.first[load.beam] + node - last, 6 * last + load.component))
-        fields = frame.mesh.influence(self.shapes, at_ends)
+        return at_ends
+
+    def with_influence(self, loads: Sequence[SectionLoad]) -> Deformations:
+        """Return the modes, then the influence fields of loads at joints or among the outputs."""
+        fields = self.hull.frame.mesh.influence(self.shapes, self._at_ends(loads))
         dofs = (*PLATFORM.dofs, *self.dofs, *(load.name for load in loads))
         return Deformations(dofs, fields, self._rigid_part(fields))
 

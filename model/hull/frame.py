@@ -251,8 +251,9 @@ class FrameMesh:
             self._samplings[key] = element, at_node.astype(int), shapes
         return self._samplings[key]
 
+    @cached_property
     def masses(self) -> list[RigidBody]:
-        """Return the mass of the elements, concentrated in the `gauss_points`."""
+        """The mass of the elements, concentrated in the `gauss_points`."""
         points = self.points(*self.gauss_points)
         return [
             RigidBody(

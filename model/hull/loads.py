@@ -24,6 +24,7 @@ from model.hydro.forces import PotentialFlow
 from model.hydro.morison import wave_force_on
 from model.mooring.system import mooring_state
 
+_GRID = np.repeat([0.02, 1e-3], 3)  # m, rad; the lines are extrapolated by half of this at most
 _UP = np.array([0.0, 0.0, 1.0])
 
 
@@ -69,7 +70,7 @@ class HullLoads(Force):
             self.at_strips = self.at_strips - point_motion(modes.in_waves.position) @ self.as_masses
         self.beyond_rigid = np.ones((len(self.dofs),) * 2)
         self.beyond_rigid[:6, :6] = 0.0
-        self._lines: tuple[bytes, tuple[NDArray, NDArray]] | None = None
+        self._lines: dict[bytes, tuple[NDArray, NDArray]] = {}
 
     @cached_property
     def constant(self) -> ConstantMatrices:
@@ -139,13 +140,19 @@ class HullLoads(Force):
         """Return the loads (b, d) of the lines at their fairleads, and the stiffness (b, d, d)."""
         if self.modes.lines is None:
             return super().static(position)
-        if self._lines is None or self._lines[0] != position.tobytes():
-            force, stiffness = map(np.array, zip(*map(self._of_lines, position), strict=True))
-            self._lines = position.tobytes(), (force, stiffness)
-        return self._lines[1]
+        # The lines are solved on a fine grid of positions, which the iterations visit repeatedly.
+        nodes = np.zeros_like(position)
+        nodes[:, :6] = np.rint(position[:, :6] / _GRID) * _GRID + 0.0
+        for node in nodes:
+            if node.tobytes() not in self._lines:
+                self._lines[node.tobytes()] = self._of_lines(node)
+        force, stiffness = map(
+            np.array, zip(*(self._lines[n.tobytes()] for n in nodes), strict=True)
+        )
+        return force - (stiffness @ (position - nodes)[..., None])[..., 0], stiffness
 
     def _of_lines(self, position: NDArray) -> tuple[NDArray, NDArray]:
-        """The lines are nonlinear in the platform motions, and linear in the deformation."""
+        """Return force (d,) and stiffness (d, d) of the lines on the undeformed hull."""
         assert self.modes.lines is not None
         count = len(self.at_fairleads)
         state = mooring_state(self.modes.lines, np.tile(position[:6], count))
@@ -158,7 +165,7 @@ class HullLoads(Force):
         stiffness += turning_stiffness(motion[:, :3], pull)
         in_hull_axes = pull - np.cross(position[3:6], pull)
         force = np.pad(np.tensordot(in_hull_axes, self.at_fairleads), (6, 0))
-        return force - stiffness[:, 6:] @ position[6:], stiffness
+        return force, stiffness
 
     def linearise(self, position: NDArray, excitation: Excitation) -> LinearTerms:
         """Return the wave loads, the radiation memory, and the lines."""

@@ -121,9 +121,12 @@ def free_cylinder(component, drag=0.0):
     section = BeamSection(100 * steel.rigidity, np.array([PER_LENGTH, 0.0, 0.0, 1e3]))
     frame = replace(straight([0, 0, -DRAFT], [0, 0, FREEBOARD], section, 8), base=(1,))
     keel = RigidBody(mass=KEEL_MASS, centre=frame.joints[0], inertia=np.zeros((3, 3)))
-    hull = ElasticHull(frame=frame, masses=(AttachedMass(keel.centre, keel),), members=members)
+    along = (HEIGHTS + DRAFT) / (DRAFT + FREEBOARD)
+    sections = tuple(SectionLoad(f"at {x}", "1", x, component) for x in along)
+    masses = (AttachedMass(keel.centre, keel),)
+    hull = ElasticHull(frame=frame, masses=masses, members=members, outputs=sections)
     modes = hull.modes_in(hydro, None)
-    body = joined([keel, *frame.mesh.masses()])
+    body = joined([keel, *frame.mesh.masses])
     loads = HullLoads(modes, modes.body, body)
     parts = [
         platform_contribution(body, G, ""),
@@ -133,8 +136,6 @@ def free_cylinder(component, drag=0.0):
     system = floating(loads.dofs, parts, hydro, drag_members(members, RHO), [loads])
     system = replace(system, hull=loads)
     mean = equilibrium(system)
-    along = (HEIGHTS + DRAFT) / (DRAFT + FREEBOARD)
-    sections = [SectionLoad(f"at {x}", "1", x, component) for x in along]
     return system, mean, MemberLoads(system, mean, sections, "relative").outputs()
 
 

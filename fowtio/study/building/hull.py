@@ -65,7 +65,7 @@ def study_hull(
 
 def _other_masses(hull: ElasticHull, platform: RigidBody) -> Iterator[Alert]:
     """Yield a warning if the masses on the frame do not have the platform's centre of mass."""
-    own = joined([*hull.frame.mesh.masses(), *(mass.body for mass in hull.masses)])
+    own = joined([*hull.frame.mesh.masses, *(mass.body for mass in hull.masses)])
     distance = np.linalg.norm(own.centre - platform.centre)
     if distance > _SAME_CENTRE * np.ptp(hull.frame.joints, axis=0).max():
         text = (
@@ -96,7 +96,7 @@ def _distribution_notes(hull: ElasticHull, deck: Deck | None) -> list[str | Aler
     if hull.is_estimated:
         return [
             "the loads of the potential-flow body are distributed over the members by strip theory;"
-            " on OC4 this changes σ of the section loads by -31 to +11 %"
+            " on OC4 this changes σ of the section loads by -30 to +11 %"
         ]
     text = (
         "No members describe the potential-flow body, so its buoyancy and wave loads are"
