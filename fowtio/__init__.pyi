@@ -7,6 +7,7 @@ from fowtio.analysis.model import Model as Model
 from fowtio.design.floater.examples import start_study as start_study
 from fowtio.design.floater.from_hull import new_study as new_study
 from fowtio.design.optimisation.run import optimise_study as optimise_study
+from fowtio.design.tuning.tune import tune as tune
 from fowtio.errors import FowtioError as FowtioError
 from fowtio.errors import ModelError as ModelError
 from fowtio.export.fmu.export import export_fmu as export_fmu

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 
 from fowtio.analysis.load_case import SAME_SPEED, LoadCase, point_label
@@ -122,7 +122,18 @@ def steady_case(wind_speed: float) -> LoadCase:
     return LoadCase(name=name, wind_speed=wind_speed, turbulence=None, sea=sea)
 
 
-def cases_at_speeds(cases: Sequence[LoadCase], speeds: Sequence[float]) -> tuple[LoadCase, ...]:
-    """Return one operating load case at each wind speed [m/s]; a steady one where there is none."""
-    known = {case.wind_speed: case for case in cases if case.parked is None}
-    return tuple(known.get(speed) or steady_case(speed) for speed in speeds)
+def modal_points(model: Model, speeds: Sequence[float] = ()) -> OperatingPoints:
+    """Return the operating points for natural modes, at wind speeds [m/s] or else in all load cases.
+
+    A load case at one of these wind speeds gives the current. A turbine with its controller is in
+    steady wind, because only there the closed loop is linear and has poles.
+    """
+    cases = model.source.load_cases if model.source else ()
+    operating = {case.wind_speed: case for case in cases if case.parked is None}
+    chosen = [operating.get(speed) or steady_case(float(speed)) for speed in speeds] or list(cases)
+    if not chosen:
+        raise ModelError("the model has no study and therefore no load cases; give wind speeds")
+    for k, case in enumerate(chosen):
+        if model.closed_loop and case.parked is None:
+            chosen[k] = replace(case, turbulence=None)
+    return assemble_model(model, chosen, model.settings)

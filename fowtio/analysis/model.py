@@ -32,13 +32,13 @@ from model.loads.sections import ExtraOutputs
 from model.mooring.system import MooringSystem
 from model.turbine.aero.aerodynamics import Aerodynamics, Parked
 from model.turbine.aero.performance import RotorTable
-from model.turbine.control.controller import RotorController
+from model.turbine.control.controller import RotorController, rosco_gains
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.structure.blade import Blade
 from model.turbine.structure.dampers import Damper
 from model.turbine.structure.tower import TOWER_MODES, Tower
 from model.turbine.structure.turbine import Drivetrain, Rotor, TurbineStructure, YawBearing
-from model.values import changed, differences, leaves
+from model.values import changed, differences, element, leaves
 
 if TYPE_CHECKING:  # the analysis only passes the source on
     from fowtio.study.building.source import Source
@@ -305,7 +305,7 @@ class Model:
         Parameters
         ----------
         name : str
-            Attribute names and indices, joined by dots.
+            Attribute names and indices, joined by dots, or one of the `gains`.
         value : object
             In SI units. A number that replaces an array applies to all of its elements.
 
@@ -322,7 +322,7 @@ class Model:
         Examples
         --------
         >>> model.scaled("tower.stiffness_fa", 1.2)
-        >>> model.scaled("controller.pitch.proportional", 0.8)
+        >>> model.scaled("PC_GS_KP", 0.8)
         """
         return self._changed(name, lambda old: np.multiply(old, factor))
 
@@ -351,7 +351,23 @@ class Model:
         """Return whether one of `turbines` covers an operating condition."""
         return any(turbine.covers(operation) for turbine in self.turbines)
 
+    @property
+    def gains(self) -> dict[str, Any]:
+        """The gains of the controller, with the names, signs and units of ROSCO's input file."""
+        return {
+            name: value / factor
+            for name, (path, factor) in rosco_gains(self.drivetrain.gear_ratio).items()
+            if (value := element(self.controller, path)) is not None
+        }
+
     def _changed(self, name: str, change: Callable[[Any], Any]) -> Model:
+        if gain := rosco_gains(self.drivetrain.gear_ratio).get(name):
+            if name not in self.gains:
+                raise ModelError(f"cannot change {name}: the model has no such controller")
+            path, factor = gain
+            return self._changed(
+                f"controller.{path}", lambda old: np.multiply(change(old / factor), factor)
+            )
         if name.startswith("source."):
             raise ModelError(f"cannot change {name}: no result depends on the source of a model")
         try:
@@ -397,6 +413,11 @@ class Model:
     def yawed(self, yaw_error: float) -> TurbineStructure:
         """Return the structure with the wind at an angle [rad] to the axis of the nacelle."""
         return replace(self.structure, yaw=-yaw_error)
+
+    @property
+    def settings(self) -> Settings:
+        """The numerical settings of the study, or the defaults without one."""
+        return self.source.study.settings if self.source else Settings()
 
     @property
     def density(self) -> float:

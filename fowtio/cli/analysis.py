@@ -119,6 +119,4 @@ def modes(
         if speeds:
             raise typer.BadParameter("a farm takes its winds from the load cases of its study")
         return write_document(farm_model_document(study), out, images=images)
-    return write_document(
-        modes_document(assemble_study(study, speeds=speeds or None)), out, images=images
-    )
+    return write_document(modes_document(assemble_study(study, speeds=speeds)), out, images=images)

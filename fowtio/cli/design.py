@@ -1,4 +1,4 @@
-"""Commands that compute the coefficients of hulls, and optimise hulls."""
+"""Commands that compute the coefficients of hulls, optimise hulls and tune controllers."""
 
 from pathlib import Path
 from typing import Annotated
@@ -7,10 +7,12 @@ import typer
 
 from fowtio.atomic import output_folder
 from fowtio.cli.options import (
+    CASE,
     FIGURES,
     IMAGES,
     examples,
     folder_option,
+    number_list,
     option,
     presented,
     refuse_options,
@@ -106,3 +108,62 @@ def optimise_command(
         figures=figures,
         images=images,
     )
+
+
+@app.command(
+    epilog=examples(
+        "tune my_study/oc4_operating.fowt",
+        "tune my_study/oc4_operating.fowt --no-search --wind-speeds 13:25:2",
+        "tune main.fst --omega 0.2 --zeta 1.0",
+    )
+)
+@presented
+def tune(
+    study: CASE,
+    out: Annotated[Path | None, folder_option("results/NAME_tuning")] = None,
+    search: Annotated[bool, option("search for gains; otherwise show only the margins")] = True,
+    omega: Annotated[float | None, option("frequency of the rotor speed [rad/s]")] = None,
+    zeta: Annotated[float | None, option("damping ratio of the rotor speed")] = None,
+    feedback: Annotated[
+        float | None, option("with these, factor on ROSCO's floating feedback; default: 1")
+    ] = None,
+    corner: Annotated[
+        float | None, option("and its F_FlCornerFreq [rad/s]; default: of the platform pitch")
+    ] = None,
+    margin: Annotated[float, option("required modulus margin")] = 0.1,
+    overspeed: Annotated[float, option("limit of the rotor speed, over the rated speed")] = 1.2,
+    wind_speeds: Annotated[
+        str | None, option("of the margins [m/s], such as 13:25:2; default: six above rated")
+    ] = None,
+    case: Annotated[
+        list[str] | None, option("load case for DEL and overspeed; repeatable; default: up to 3")
+    ] = None,
+    figures: FIGURES = True,
+    images: IMAGES = False,
+) -> Document:
+    """Stability margins and gains of the pitch controller.
+
+    The command shows the closed-loop poles and the margins of the controller on the floater. With
+    --omega and --zeta, it computes ROSCO's gain schedule and floating feedback. Without them, it
+    searches for the gains with the lowest tower-base DEL within the limits. The new gains are
+    written to DISCON.IN in the output folder.
+    """
+    from fowtio.design.tuning.report import tuning_document
+    from fowtio.design.tuning.tune import tune as tune_model
+    from fowtio.report.folder import write_document
+    from fowtio.results.study_results import build
+
+    tuning = tune_model(
+        build(study),
+        omega=omega,
+        zeta=zeta,
+        feedback=feedback,
+        corner=corner,
+        search=search,
+        margin=margin,
+        overspeed=overspeed,
+        wind_speeds=number_list(wind_speeds),
+        cases=case or (),
+    )
+    folder = output_folder(out, f"{study.stem}_tuning")
+    return write_document(tuning_document(tuning), folder, figures=figures, images=images)

@@ -104,6 +104,7 @@ def init(
         float, option("current for sizing the mooring, with the maximum thrust [m/s]")
     ] = 0.5,
     jobs: Annotated[int, option("processes for --coefficients bem")] = 2,
+    tune: Annotated[bool, option("search for the controller's gains on this hull")] = True,
 ) -> Document:
     """Write a study for a deck, single files, a hull or a bundled example.
 
@@ -111,7 +112,7 @@ def init(
     OC4 semisubmersible, or of another reference platform (--study).
 
     From the dimensions of a hull (--hull), the command determines ballast, mooring, hydrodynamic
-    coefficients and cost, and writes the study with an OpenFAST deck.
+    coefficients and cost, tunes the controller, and writes the study with an OpenFAST deck.
     """
     from fowtio.design.floater.examples import start_study
     from fowtio.design.floater.from_hull import new_study
@@ -133,9 +134,10 @@ def init(
             coefficients=coefficients,
             current=current,
             jobs=jobs,
+            tune=tune,
         )
         return new_document(new)
-    refuse_options(context, "turbine depth site coefficients current jobs", "it needs --hull")
+    refuse_options(context, "turbine depth site coefficients current jobs tune", "it needs --hull")
     if example_hulls:
         hulls = [str(path) for path in write_examples(folder)]
         advice = f"next: edit one of them, then    fowtio init spar --hull {hulls[0]} --depth 320"

@@ -24,7 +24,7 @@ JOBS = {
     "Linearise with OpenFAST": ("linearise", "mbc"),
     "Validate and calibrate": ("validate", "openfast", "compare", "calibrate"),
     "Site conditions and design loads": ("contour", "loads"),
-    "Design a hull": ("bem", "optimise"),
+    "Design a hull and tune its controller": ("bem", "optimise", "tune"),
     "Export for co-simulation and control design": ("fmu", "statespace"),
 }
 REPLACEMENTS = {  # of the commands that earlier versions had

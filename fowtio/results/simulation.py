@@ -26,7 +26,6 @@ from fowtio.formats.units import openfast_unit
 from fowtio.progress import entry_point, log
 from fowtio.report.document import Document
 from fowtio.results.checks import all_alerts
-from model.dynamics.settings import Settings
 from model.environment.wind_field import WindField
 
 DURATION = 3600.0  # s
@@ -91,7 +90,7 @@ def _analysed(model: Model, case: LoadCase | str | None) -> LoadCaseResult:
     if not isinstance(case, LoadCase):
         cases = model.source.load_cases if model.source else ()
         case = named_case(cases, cases[0].name if cases and case is None else str(case))
-    settings = model.source.study.settings if model.source else Settings()
+    settings = model.settings
     return solve_cases(assemble_model(model, [case], settings))[0]
 
 

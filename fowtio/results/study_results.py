@@ -18,7 +18,7 @@ from fowtio.analysis.load_case_points import (
     OperatingPoints,
     as_assembly,
     assemble_model,
-    cases_at_speeds,
+    modal_points,
 )
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult, Results
@@ -242,10 +242,9 @@ class StudyModel(Model):
     def modes(self, wind_speed: float = 0.0) -> NaturalModes:
         """Return the natural modes in operation at a wind speed [m/s], or parked in calm air.
 
-        As in `fowtio modes`, a load case at this wind speed gives the turbulence and the current.
+        As in `fowtio modes`, a turbine with its controller is linearised in steady wind.
         """
-        settings = self.source.study.settings if self.source else Settings()
-        (point,) = assemble_model(self, cases_at_speeds(self.cases, [wind_speed]), settings).points
+        (point,) = modal_points(self, [wind_speed]).points
         return NaturalModes(point)
 
 

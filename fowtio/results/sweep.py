@@ -177,7 +177,7 @@ def sweep(
     axes = [_axes(model, path, listed) for path, listed in values.items()]
     if any(path.partition(".")[0] not in FLOATER for path in values):
         tolerance = 0.0
-    settings = settings or (model.source.study.settings if model.source else Settings())
+    settings = settings or model.settings
     solver = _Solver(model, cases, settings, values)
     with (
         workers(jobs, cluster) as mapper,
@@ -234,10 +234,11 @@ def _check_arguments(cases: Sequence[LoadCase], paths: Sequence[str], tolerance:
 
 def _axes(model: Model, path: str, values: Sequence[Any]) -> list[_Axis]:
     """Return one axis for values on a line through the model's, and otherwise one for each."""
-    model.with_value(path, element(model, path))  # raises ModelError for an unknown path
+    own = model.gains.get(path, element(model, path))
+    model.with_value(path, own)  # raises ModelError for an unknown path
     separate = [{index: 1.0} for index in range(len(values))]
     try:
-        old = np.asarray(element(model, path), dtype=float)
+        old = np.asarray(own, dtype=float)
         changes = np.array([np.ravel(np.asarray(value, dtype=float) - old) for value in values])
     except (TypeError, ValueError):
         return separate

@@ -71,6 +71,8 @@ def damped_modes(
     rotor_speed: float = 0.0,
     feedback: Callable[[np.ndarray], np.ndarray] | None = None,
     constrained: Dofs = (),
+    poles: Callable[[float], tuple[np.ndarray, np.ndarray]] | None = None,
+    slow: float = 0.0,
 ) -> Modes:
     """Return the modes, each with the mass and damping of its own frequency (p-k method).
 
@@ -95,6 +97,10 @@ def damped_modes(
         The part of `impedance` that also acts in `Modes.frequency_infinite`, such as a controller.
     constrained : tuple of str
         DOFs that penalty springs hold. The modes of these springs, the highest, are left out.
+    poles : callable, optional
+        Returns eigenvalues (k,) and shapes (q, k) with the states of the feedback, and with all
+        other matrices at a frequency [rad/s]. The nearest one replaces each mode below the
+        frequency `slow`, because the p-k method errs for a well damped mode near a controller's.
 
     Raises
     ------
@@ -131,10 +137,20 @@ def damped_modes(
     track = partial(_tracked_modes, weight=weight, slack=_SLACK * bool(lagged))
     values, shapes = track(lambda w: split(impedance(w), w), start, first)
 
-    def infinite() -> np.ndarray:
-        return start if feedback is None else track(without_memory, values, shapes)[0]
+    exact = values.copy()
+    for k in np.flatnonzero((values.imag > 0) & (np.abs(values) < slow)) if poles else ():
+        assert poles is not None
+        roots, vectors = poles(abs(values[k]))
+        likeness = _mac(shapes[:, [k]], vectors, weight)[0]
+        nearest = np.argmin(np.abs(roots / values[k] - 1) - likeness)
+        exact[k], shapes[:, k] = roots[nearest], vectors[:, nearest]
 
-    return _sorted_modes(dofs, constant, values, shapes, scale, infinite, constrained, rotor_speed)
+    def infinite() -> np.ndarray:
+        if feedback is None:
+            return start
+        return track(without_memory, values, shapes)[0] * np.abs(exact / values)
+
+    return _sorted_modes(dofs, constant, exact, shapes, scale, infinite, constrained, rotor_speed)
 
 
 def constant_modes(dofs: Dofs, matrices: Matrices, scale: np.ndarray) -> Modes:

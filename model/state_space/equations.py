@@ -20,15 +20,13 @@ from model.loads.channels import LinearOutputs, channel_rows
 from model.system.assemble import System
 from model.system.response import Response
 from model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
-from model.turbine.control.tangent import SENSORS
+from model.turbine.control.tangent import SENSED
 
 Transfer = Callable[[NDArray], NDArray]
 """Returns complex matrices (n, ...) at frequencies (n,) [rad/s]."""
 
 WINDS = {"wind": "m/s", "wind_lateral": "m/s", "shear_vertical": "1/s", "shear_lateral": "1/s"}
 """Uniform wind along and across its mean direction, and linear gradients of the former."""
-SENSED = SENSORS | {"generator_slip": "rad/s"}
-"""What the rotor takes from the motion. The slip is the generator speed less `rotor_speed`."""
 
 _FULL_SCALE = 0.64  # rad/s, frequency scale of OC4, for which the constants of the fits are given
 _BAND = 2 * np.pi * np.array([0.005, 0.5])  # rad/s at full scale
@@ -91,7 +89,7 @@ class LinearEquations:
 
     def sensed(self, omega: NDArray) -> NDArray:
         """Return the `SENSED` (n, 4, q) per unit motion."""
-        position, velocity = sensor_rows(self.system)
+        position, velocity = self.system.sensed
         return position + 1j * omega[:, None, None] * velocity
 
     def drive(self, omega: NDArray) -> NDArray:
@@ -154,19 +152,6 @@ def motion_signals(dofs: Sequence[str], *orders: int) -> dict[str, str]:
     """Return names and units of displacements (order 0), velocities (1) or accelerations (2)."""
     names, units = ("", "_velocity", "_acceleration"), ("", "/s", "/s^2")
     return {dof + names[k]: dof_unit(dof) + units[k] for k in orders for dof in dofs}
-
-
-def sensor_rows(system: System) -> NDArray:
-    """Return the `SENSED` (2, 4, q) per unit displacement and per unit velocity."""
-    assert system.rotor is not None
-    nacelle, out = system.rotor.nacelle, np.zeros((2, len(SENSED), len(system.dofs)))
-    along, pitch, blades = nacelle.rows(system.dofs)
-    out[1, :3] = -blades, along, pitch
-    if nacelle.facing is not None:
-        out[0, 0] = reindex(nacelle.facing, nacelle.dofs, system.dofs)
-    if nacelle.slip is not None:
-        out[:, 3] = reindex(nacelle.slip, nacelle.dofs, system.dofs)
-    return out
 
 
 def wind_forces(system: System) -> NDArray:

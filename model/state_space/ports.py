@@ -13,13 +13,7 @@ from model.conventions import PLATFORM_DOFS, attitude, dof_unit
 from model.dynamics.dofs import PLATFORM, of_platform, reindex
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
 from model.mooring.system import MooringState, MooringSystem, fairlead_forces, mooring_state
-from model.state_space.equations import (
-    WINDS,
-    LinearEquations,
-    force_signals,
-    motion_signals,
-    sensor_rows,
-)
+from model.state_space.equations import WINDS, LinearEquations, force_signals, motion_signals
 from model.state_space.reduction import SPEED_RATE, Reduction
 from model.state_space.state_space import StateSpace
 from model.system.assemble import MeanPosition, System
@@ -28,7 +22,7 @@ from model.turbine.control.tangent import SIGNALS
 from model.turbine.structure.channels import TurbineChannels
 from model.turbine.structure.frame import Frame
 from model.turbine.structure.matrices import nacelle_motion, tower_bending, tower_motion
-from model.turbine.structure.turbine import TurbineStructure
+from model.turbine.structure.turbine import Drivetrain, TurbineStructure
 
 AXES = ("x", "y", "z", "xx", "yy", "zz")
 WAVE_FORCES = tuple(f"wave_force_{axis}" for axis in AXES)
@@ -192,6 +186,21 @@ def rotor_ports(system: System, mean: MeanPosition, rotor: ControlledRotor) -> l
     return [*signals, driving]
 
 
+def shaft_torque(system: System, mean: MeanPosition, drivetrain: Drivetrain) -> LinearOutputs:
+    """Return the torque of the low-speed shaft, which drives and accelerates the generator."""
+    speed, torque = (np.isin(system.dofs, name) for name in ("rotor_speed", "generator_torque"))
+    by_displacement, by_velocity = system.sensed[:, -1]  # the generator's slip
+    return make_outputs(
+        ["LSShftTq"],
+        ["N m"],
+        system.dofs,
+        position=[drivetrain.torque_ratio * torque],
+        velocity=[drivetrain.inertia * (speed + by_displacement)],
+        acceleration=[drivetrain.inertia * by_velocity],
+        mean=[drivetrain.torque_ratio * torque @ mean.offset],
+    )
+
+
 def force_ports(
     equations: LinearEquations,
     structure: TurbineStructure,
@@ -320,7 +329,7 @@ def _feedback_outputs(system: System) -> Iterator[LinearOutputs]:
     yield make_outputs(DEVIATIONS, units, dofs, position=platform)
     yield make_outputs(DRAG_VELOCITIES, [f"{unit}/s" for unit in units], dofs, velocity=platform)
     if system.rotor is not None:
-        position, velocity = sensor_rows(system)
+        position, velocity = system.sensed
         units = ["m/s", "m/s", "rad/s", "rad/s"]
         yield make_outputs(SENSED_ROWS, units, dofs, position=position, velocity=velocity)
 

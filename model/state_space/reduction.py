@@ -14,13 +14,11 @@ from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import platform_matrix, reindex
 from model.state_space.direct_loads import with_direct_loads
 from model.state_space.equations import (
-    SENSED,
     LinearEquations,
     channel_signals,
     force_signals,
     froude_factor,
     motion_signals,
-    sensor_rows,
 )
 from model.state_space.excitation import LONG_SHIFT, ExcitationFit, WaveForce, fit_wave_force
 from model.state_space.radiation.fit import RadiationFit, fit_radiation
@@ -36,6 +34,7 @@ from model.state_space.sensitivity import (
     force_targets,
     response_sensitivity,
 )
+from model.turbine.control.tangent import SENSED, generator_speed
 
 # Largest steps [rad/s at full scale]. The wave force needs more, because its delay turns its phase.
 RADIATION_STEP, WAVE_STEP = 0.01, 0.003
@@ -128,7 +127,7 @@ class Reduction:
             Block.of(matrix, {}, {**motion_signals(names, 0, 1, 2), **inputs}, equations.loads)
         ]
         if rotor is not None:
-            matrix = np.hstack([*sensor_rows(equations.system), np.eye(len(SENSED), 1)])
+            matrix = np.hstack([*equations.system.sensed, np.eye(len(SENSED), 1)])
             motions = motion_signals(dofs, 0, 1) | {"wind": "m/s"}
             parts += [Block.of(matrix, {}, motions, SENSED), _as_forces(rotor)]
             parts.append(generator_speed("force_rotor_speed"))
@@ -167,12 +166,6 @@ class Reduction:
             inputs=motion_signals(PLATFORM_DOFS, 1),
             outputs=force_signals(PLATFORM_DOFS),
         )
-
-
-def generator_speed(rotor_speed: str) -> Block:
-    """Return what the controller measures, on the low-speed shaft, from a named speed signal."""
-    inputs = dict.fromkeys((rotor_speed, "generator_slip"), "rad/s")
-    return Block.of([[1.0, 1.0]], {}, inputs, {"generator_speed": "rad/s"})
 
 
 def _as_forces(rotor: Block) -> Block:

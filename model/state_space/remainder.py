@@ -16,10 +16,10 @@ from numpy.typing import NDArray
 from model.blocks import Block, Signals, connect, numbered
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.mooring.channels import is_tension
-from model.state_space.equations import SENSED, WINDS, LinearEquations, Transfer, force_signals
+from model.state_space.equations import WINDS, LinearEquations, Transfer, force_signals
 from model.state_space.rational import RationalFit, fit_proper, realisation
 from model.state_space.sensitivity import SMALL, excited
-from model.turbine.control.tangent import SIGNALS
+from model.turbine.control.tangent import SENSED, SIGNALS
 
 _TOLERANCE = 0.003  # of a response, per fitted term; several terms add up within the total of 2 %
 _ORDERS = (0, 2, 4, 6, 8, 12, 16, 24)  # tried in turn, each about a third above the last

@@ -9,6 +9,7 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import ArrayLike
 
+from model.blocks import Block
 from model.conventions import PLATFORM_DOFS, attitude, freeze
 from model.describe import brief_repr
 from model.dynamics import equilibrium as statics
@@ -27,6 +28,7 @@ from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import MooringState, MooringSystem, mooring_state
 from model.turbine.control.forces import AerodynamicLag, RotorFeedback
 from model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
+from model.turbine.control.tangent import SENSED
 from model.turbine.structure.contributions import added_mass_contribution
 from model.turbine.structure.dampers import DamperTerms
 from model.turbine.structure.elastic_base import TowerBase
@@ -137,6 +139,22 @@ class System:
         if self.hull is None:
             return np.eye(len(self.dofs))
         return TowerBase(self.hull.modes.dofs, self.hull.body.base).within(self.dofs)
+
+    @property
+    def sensed(self) -> np.ndarray:
+        """What a controlled rotor takes from the motion; see `SENSED`.
+
+        The array (2, 4, q) holds it per unit displacement and per unit velocity.
+        """
+        assert self.rotor is not None
+        nacelle, out = self.rotor.nacelle, np.zeros((2, len(SENSED), len(self.dofs)))
+        along, pitch, blades = nacelle.rows(self.dofs)
+        out[1, :3] = -blades, along, pitch
+        if nacelle.facing is not None:
+            out[0, 0] = reindex(nacelle.facing, nacelle.dofs, self.dofs)
+        if nacelle.slip is not None:
+            out[:, 3] = reindex(nacelle.slip, nacelle.dofs, self.dofs)
+        return out
 
     @property
     def platform(self) -> list[int]:
@@ -349,6 +367,65 @@ def all_parts(system: System, mean: MeanPosition) -> list[ConstantMatrices]:
     return out
 
 
+class FreeFloater:
+    """The unforced equations of motion about the mean position, with a linear drag damping (6, 6).
+
+    The unknowns are the q mechanical `dofs`, followed by any rotor `signals`: r in all.
+    """
+
+    def __init__(self, system: System, mean: MeanPosition, drag_damping: np.ndarray | None = None):
+        self.system = system
+        self.signals = tuple(dof for dof in ROTOR_SIGNALS if dof in system.dofs)
+        self.dofs = tuple(dof for dof in system.dofs if dof not in self.signals)
+        self._order = (*self.dofs, *self.signals)
+        self._position = reindex(mean.offset, system.dofs, self._order)
+        moorings = None if mean.mooring is None else mean.mooring.stiffness
+        self._tangent = ConstantMatrices(
+            "tangent", PLATFORM_DOFS, damping=drag_damping, stiffness=moorings
+        )
+
+    def _terms(self, omega: np.ndarray) -> LinearTerms:
+        forces = [f for f in self.system.linear_forces if not isinstance(f, AerodynamicLag)]
+        at = self._order, self._position
+        own = linear_terms([*forces, self._tangent], *at, calm(omega, []))
+        return own + linear_terms(self.system.user_forces, *at, calm(omega, [0.0]))
+
+    @cached_property
+    def constant(self) -> np.ndarray:
+        """Mass and damping at infinite frequency, and static stiffness (3, r, r)."""
+        terms = self._terms(np.array([DRIFT, 2 * DRIFT]))
+        return np.array([terms.mass, terms.damping, terms.stiffness])
+
+    def impedances(self, omega: np.ndarray) -> tuple[np.ndarray, np.ndarray | float]:
+        """Return the dynamic stiffness (n, r, r) without aerodynamic lags, and that of the lags."""
+        grid = np.union1d(omega, [DRIFT, 2 * DRIFT])  # forces expect ascending frequencies
+        index = np.searchsorted(grid, omega)
+        lags = [f for f in self.system.linear_forces if isinstance(f, AerodynamicLag)]
+        of_lags = linear_terms(lags, self._order, self._position, calm(grid, []))
+        return self._terms(grid).impedance(grid, index), of_lags.impedance(grid, index)
+
+    def state_matrix(self, rotor: Block, omega: float) -> np.ndarray:
+        """Return that of displacements, velocities and the states of a `TangentRotor.loop`.
+
+        Added mass, radiation damping and aerodynamic lags are those of one frequency [rad/s].
+        """
+        q, n = len(self.dofs), len(rotor.states)
+        of_floater, of_lags = self.impedances(np.array([omega]))
+        z, static = (of_floater + of_lags)[0, :q], self.constant[2, :q]
+        mass = (static - of_floater[0, :q].real) / omega**2
+        stiffness = z.real + omega**2 * mass
+        # All following rows are per unit of the states.
+        states = np.eye(2 * q + n)
+        sensed = np.hstack(list(reindex(self.system.sensed, self.system.dofs, self.dofs)))
+        inputs = np.pad(sensed, [(0, len(rotor.inputs) - len(sensed)), (0, n)])
+        unknowns = np.vstack([states[:q], rotor.c @ states[2 * q :] + rotor.d @ inputs])
+        by_rate = states.copy()
+        by_rate[q : 2 * q] = mass[:, :q] @ states[q : 2 * q] + z.imag / omega @ unknowns
+        of_rotor = rotor.a @ states[2 * q :] + rotor.b @ inputs
+        by_state = np.vstack([states[q : 2 * q], -stiffness @ unknowns, of_rotor])
+        return np.linalg.solve(by_rate, by_state)
+
+
 def natural_modes(
     system: System, mean: MeanPosition, drag_damping: np.ndarray | None = None
 ) -> Modes:
@@ -364,33 +441,25 @@ def natural_modes(
     ValueError
         The floater is statically unstable.
     """
-    rotor = [d for d in system.dofs if d in ROTOR_SIGNALS]
-    dofs = tuple(d for d in system.dofs if d not in rotor)
-    order, q = (*dofs, *rotor), len(dofs)
-    moorings = None if mean.mooring is None else mean.mooring.stiffness
-    tangent = ConstantMatrices("tangent", PLATFORM_DOFS, damping=drag_damping, stiffness=moorings)
-    position = reindex(mean.offset, system.dofs, order)
-
-    lags = [force for force in system.linear_forces if isinstance(force, AerodynamicLag)]
-    others = [force for force in system.linear_forces if not isinstance(force, AerodynamicLag)]
-
-    def terms(omega: np.ndarray) -> LinearTerms:
-        of_floater = linear_terms([*others, tangent], order, position, calm(omega, []))
-        return of_floater + linear_terms(system.user_forces, order, position, calm(omega, [0.0]))
+    floater = FreeFloater(system, mean, drag_damping)
+    dofs, q = floater.dofs, len(floater.dofs)
 
     def blocks(omega: np.ndarray) -> np.ndarray:
         """Return the dynamic stiffness (2, m, q, q) of the floater, and of lags and rotor."""
-        grid = np.union1d(omega, [DRIFT, 2 * DRIFT])  # forces expect ascending frequencies
-        index = np.searchsorted(grid, omega)
-        of_floater = terms(grid).impedance(grid, index)
-        z = of_floater + linear_terms(lags, order, position, calm(grid, [])).impedance(grid, index)
+        of_floater, of_lags = floater.impedances(omega)
+        z = of_floater + of_lags
         whole = z[:, :q, :q] - z[:, :q, q:] @ np.linalg.solve(z[:, q:, q:], z[:, q:, :q])
         return np.stack([of_floater[:, :q, :q], whole - of_floater[:, :q, :q]])
 
-    total = terms(np.array([DRIFT, 2 * DRIFT]))
-    mass, damping, stiffness = (
-        np.asarray(m)[:q, :q] for m in (total.mass, total.damping, total.stiffness)
-    )
+    rotor = system.rotor and system.rotor.states
+
+    def poles(omega: float) -> tuple[np.ndarray, np.ndarray]:
+        assert rotor is not None
+        values, vectors = np.linalg.eig(floater.state_matrix(rotor, omega))
+        return values[values.imag > 0], vectors[:q, values.imag > 0]
+
+    mass, damping, stiffness = floater.constant[:, :q, :q]
+    lags = system.linear_turbine.has_lag
     scale = np.array([SHAPE_LEVER if d in PLATFORM_DOFS[3:] else 1.0 for d in dofs])
     elastic = tuple(dof for dof in system.linear_turbine.turning_dofs if dof in dofs)
     modes = damped_modes(
@@ -401,8 +470,10 @@ def natural_modes(
         gyroscopic=bool(elastic),
         lagged=elastic if lags else (),
         rotor_speed=system.turbine.rotor_speed,
-        feedback=(lambda w: blocks(w)[1]) if rotor or lags else None,
+        feedback=(lambda w: blocks(w)[1]) if floater.signals or lags else None,
         constrained=tuple(system.constrained),
+        poles=poles if rotor else None,
+        slow=system.hydro.frequency_scale,
     )
     # The modes of a hull alone mix under a turbine, so they are numbered again.
     of_hull = system.hull.modes.dofs if system.hull else ()

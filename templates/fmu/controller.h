@@ -53,6 +53,7 @@ typedef struct {
     fw_feedback *feedback;
     fw_table known_torque;
     const double *start; /* (states, points) */
+    const int *command;  /* columns of the commands of torque and power */
 } fw_controller;
 
 static void fw_load_filter(fw_file *f, const char *group, int states, fw_filter *filter)
@@ -70,12 +71,13 @@ static void fw_load_curve(fw_file *f, const char *name, fw_curve *curve)
     curve->y = curve->x ? curve->x + curve->count : NULL;
 }
 
-static void fw_load_controller(fw_file *f, int points, fw_controller *c)
+static void fw_load_controller(fw_file *f, int columns, int points, fw_controller *c)
 {
     char group[24], name[sizeof(fw_record)];
     int k;
     c->states = fw_length(f, "control.start", 0, C_FILTERS);
     c->start = fw_array(f, "control.start", 2, c->states, points);
+    c->command = fw_indices(f, "control.command", 2, 0, columns);
     c->old = fw_allocate(f, (size_t)c->states, sizeof *c->old);
 #define FW_NUMBER(member) c->member = fw_real(f, "control." #member);
 #define FW_CHOICE(member) c->member = fw_index(f, "control." #member, 0, NO_TORQUE + 1);
@@ -192,8 +194,18 @@ static double fw_control_pitch(const fw_controller *c, const double *old, double
     return fw_limit(wanted, old[C_PITCH] - c->step * c->pitch_rate, old[C_PITCH] + c->step * c->pitch_rate);
 }
 
-/* One call: rotor speed, wind over the rotor, velocity of the nacelle downwind and its pitch rate. */
-static void fw_control(const fw_controller *c, double *state, double speed, double wind, double velocity, double rate)
+/* The torque on the slow shaft that the commands in the columns ask for, at a rotor speed; negative without one.
+   A generator at rest has no torque, and a power command does not raise it beyond the controller's maximum. */
+static double fw_commanded_torque(const fw_controller *c, const double *column, double gear_ratio, double speed)
+{
+    const double torque = column[c->command[0]], power = column[c->command[1]];
+    if (torque < 0.0 && power < 0.0) return -1.0;
+    if (speed <= 0.0) return 0.0;
+    return torque >= 0.0 ? torque * gear_ratio : fmin(power / (c->efficiency * speed), c->torque_highest);
+}
+
+/* One call: rotor speed, wind over the rotor, velocity of the nacelle downwind, its pitch rate, and fw_commanded_torque. */
+static void fw_control(const fw_controller *c, double *state, double speed, double wind, double velocity, double rate, double command)
 {
     double *old = c->old, measured, estimate, slow, lowest = c->pitch_fine, extra = 0.0;
     int k;
@@ -205,6 +217,7 @@ static void fw_control(const fw_controller *c, double *state, double speed, doub
     slow = c->estimator == NO_ESTIMATOR ? wind : fw_filtered(&c->slow_wind_filter, old, state, estimate);
     if (c->minimum_pitch.count) lowest = fmax(fw_lookup(&c->minimum_pitch, slow), c->pitch_fine);
     state[C_TORQUE] = fw_control_torque(c, old, state, measured, estimate, lowest);
+    if (command >= 0.0) state[C_TORQUE] = state[C_TORQUE_SUM] = command; /* the controller later resumes from this torque */
     for (k = 0; k < c->feedbacks; k++)
         extra += fw_lookup(&c->feedback[k].gain, slow)
                  * fw_filtered(&c->feedback[k].filter, old, state, c->feedback[k].rotational ? rate : velocity);

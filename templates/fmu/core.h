@@ -347,14 +347,18 @@ static int fw_moving(const fw_model *m)
     return fw_coupled(m) || fw_sea_acts(m) || fw_intensities(m, gain) || (m->d.periodic.harmonics && fw_parameter(m, P_PERIODIC) != 0.0);
 }
 
-/* Call the controller when its time has come. */
+/* Call the controller when its time has come. A command of torque or power acts at once. */
 static void fw_call_controller(fw_model *m, double t, const fw_moment *p)
 {
     const fw_controller *c = &m->d.controller;
     const double *sensed = p->sensed;
-    if (!c->states || t < m->v->control_time - 0.5 * m->v->step) return;
+    double command;
+    if (!c->states) return;
+    command = fw_commanded_torque(c, p->column, m->d.rotor.gear_ratio, fw_extra(m, X_SPEED));
+    if (command >= 0.0) m->control[C_TORQUE] = command;
+    if (t < m->v->control_time - 0.5 * m->v->step) return;
     fw_control(c, m->control, fw_extra(m, X_SPEED) + sensed[SENSED_SLIP], fw_relative_wind(m, p) + sensed[SENSED_VELOCITY],
-               sensed[SENSED_VELOCITY], sensed[SENSED_PITCH_RATE]);
+               sensed[SENSED_VELOCITY], sensed[SENSED_PITCH_RATE], command);
     m->v->control_time = fmax(m->v->control_time, t - c->step) + c->step;
 }
 

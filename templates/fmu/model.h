@@ -195,7 +195,7 @@ static int fw_load(fw_file *f, fw_data *d)
     if (fw_find_record(f, "periodic.order")) fw_load_periodic(f, d, &d->periodic);
     d->has_rotor = fw_find_record(f, "rotor.column") != NULL;
     if (d->has_rotor) fw_load_rotor(f, d->columns, d->points, &d->rotor);
-    if (d->has_rotor && fw_find_record(f, "control.start")) fw_load_controller(f, d->points, &d->controller);
+    if (d->has_rotor && fw_find_record(f, "control.start")) fw_load_controller(f, d->columns, d->points, &d->controller);
     d->range_column = fw_index(f, "range.column", -1, d->columns);
     d->reaches = fw_length(f, "range.reach", 0, 0);
     d->reach = fw_array(f, "range.reach", 1, d->reaches);

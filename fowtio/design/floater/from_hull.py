@@ -10,7 +10,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.atomic import atomic_folder, inside, safe_name
+from fowtio.atomic import atomic_folder, inside, safe_name, write_file
 from fowtio.design.bem.quick import quick_coefficients
 from fowtio.design.bem.sources import HydroSource, bem_coefficients, database_coefficients
 from fowtio.design.floater.deck_writer import write_study
@@ -22,8 +22,12 @@ from fowtio.design.floater.hull_moorings import (
 )
 from fowtio.design.floater.model import HULL_OPTIONS, model_of
 from fowtio.design.floater.turbine import Turbine, read_turbine
+from fowtio.design.tuning.report import discon_path, outcome, tuning_alerts
+from fowtio.design.tuning.tune import tune as tuned
 from fowtio.errors import FowtioError, ModelError
+from fowtio.formats.openfast.discon import with_gains
 from fowtio.progress import entry_point, log
+from fowtio.study.building.model import build
 from fowtio.study.hull.file import HullFile, read_hull
 from fowtio.study.site import Site, load_site
 from fowtio.study.study_file import Options
@@ -61,6 +65,8 @@ class NewStudy:
         The study file that `new_study` writes.
     load : float
         Steady horizontal load for which the moorings are sized [N].
+    tuning : tuple of str
+        Notes on the gains of the controller; empty if they are those of the turbine.
     """
 
     study: Path
@@ -70,6 +76,7 @@ class NewStudy:
     moorings: StationKeeping
     load: float
     source: HydroSource | None = None  # by default `quick_coefficients`
+    tuning: tuple[str, ...] = ()
 
     @cached_property
     def hydro(self) -> HydroCoefficients:
@@ -120,7 +127,7 @@ class NewStudy:
                 f"in wind, roll and yaw are unstable with legs (delta) of {given:g} m; "
                 f"{leg_length(free, self.moorings, needed):g} m suffice"
             )
-        return tuple(notes)
+        return (*notes, *self.tuning)
 
     def model(self, options: Options = HULL_OPTIONS) -> Model:
         """Return the model, whose tower has the mode shapes on this floater by finite elements."""
@@ -168,6 +175,7 @@ def new_study(
     coefficients: str = "quick",
     current: float = 0.5,
     jobs: int = 2,
+    tune: bool = True,
 ) -> NewStudy:
     """Write a study of a floating turbine from the dimensions of its hull.
 
@@ -189,6 +197,8 @@ def new_study(
         At the surface, together with the greatest thrust [m/s].
     jobs : int
         Number of processes for Capytaine.
+    tune : bool
+        Whether `fowtio.tune` searches for the gains of the controller on this floater.
 
     Raises
     ------
@@ -228,7 +238,20 @@ def new_study(
             hull_text=new.hull.path.read_text(encoding="utf-8"),
             values={"cases": cases},
         )
+        if tune:
+            new = replace(new, tuning=_tune_controller(temporary / new.study.name))
     return new
+
+
+def _tune_controller(study: Path) -> tuple[str, ...]:
+    """Replace the gains in the DISCON.IN of a new study, and return the notes on them."""
+    try:
+        tuning = tuned(build(study))
+    except FowtioError as error:  # the study itself is still of use, and its run explains more
+        return (f"the controller could not be tuned: {error}",)
+    if tuning.after and (path := discon_path(tuning.model)):
+        write_file(path, with_gains(path, tuning.after.gains))
+    return (f"controller: {outcome(tuning)}", *(alert.message for alert in tuning_alerts(tuning)))
 
 
 def propose_study(

@@ -21,6 +21,7 @@ WIND_MEMORY = 60.0  # s: the operating point follows the wind with this time con
 SEAS = {"Sea": "internal sea", "Swell": "second internal sea"}
 ROUND = 2 * np.pi - 1e-6  # rad: headings that span as much are a full turn
 MEASURED_WIND = "measured_wind"  # column of the wind as a sensor on the hub measures it
+COMMANDS = {"torque_command": "N m", "power_command": "W"}  # columns; negative values: none
 NARROWEST = 200.0  # exponent of the directions of short-crested seas
 GROUPS = (
     "elevation",
@@ -227,6 +228,8 @@ def describe(
     outside = [name for name in spaces[own].inputs if inputs is None or name in inputs]
     if inside.wind_filter is not None:
         outside.append(MEASURED_WIND)
+    if inside.controlled:
+        outside += COMMANDS
     signals = _signals(spaces[own], inside, reach is not None)
     spaces = tuple(_with_signals(space, signals) for space in spaces)
     space, points = spaces[own], tuple(map(modal_form, spaces))
@@ -312,6 +315,8 @@ def _signals(space: StateSpace, inside: FmuTables, has_range: bool) -> list[_Sig
     if inside.rotor is not None:
         units = {"RtAeroMxh": "N m", "GenSpeed": "rad/s", "Azimuth": "rad"}
         out += [_Signal(name, unit, name) for name, unit in units.items()]
+    if inside.controlled:
+        out += [_Signal(name, unit, start=-1.0) for name, unit in COMMANDS.items()]
     if has_range:
         out.append(_Signal("in_range", "1", "in_range", 1.0))
     return out

@@ -254,7 +254,6 @@ def _describe(
         linearised.inside,
         {*linearised.groups, "point"},
     )
-    controlled = inside.rotor is not None and inside.rotor.control is not None
     filters = inside.line_drag[0].rows if inside.line_drag else ()
     return describe(
         *linearised.spaces,
@@ -266,7 +265,8 @@ def _describe(
         inside=inside,
         inputs=[name for name in linearised.spaces[0].inputs if _group(name) in outside],
         hidden=(*DEVIATIONS, *DRAG_VELOCITIES, *SENSED_ROWS, *OFFSETS, *CYCLIC_ROWS, *filters),
-        model_exchange=model_exchange and not controlled,  # a controller has steps of its own
+        model_exchange=model_exchange
+        and not inside.controlled,  # a controller has steps of its own
         part=longest_part(linearised.point),
         notes=_notes(model, linearised) | {"omitted": [alert.message for alert in omitted]},
     )

@@ -253,8 +253,10 @@ def _solved(
 
 
 def fitted_channels(point: OperatingPoint) -> LinearOutputs:
-    """Return the channels of `run`, the cyclic root moments and the anchor tensions."""
+    """Return the channels of `run`, the cyclic root moments, anchor tensions and shaft torque."""
     parts = [point.cyclic]
+    if point.controlled is not None:
+        parts.append(ports.shaft_torque(point.system, point.mean, point.structure.drivetrain))
     if point.mean.mooring is not None and "T_a[1]" not in point.outputs.names:
         parts.append(anchor_tensions(point.system, point.mean.mooring))
     joined = join_outputs([point.outputs, *parts])

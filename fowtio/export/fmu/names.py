@@ -55,6 +55,7 @@ _CHANNELS = {
     "GenPwr": ("Generator.Power", "electrical power"),
     "RtAeroFxh": ("Rotor.Thrust", "aerodynamic thrust"),
     "RtAeroMxh": ("Rotor.Torque", "aerodynamic torque"),
+    "LSShftTq": ("Drivetrain.ShaftTorque", "torque in the low-speed shaft"),
     "GenSpeed": ("Generator.Speed", "speed of the generator"),
     "Azimuth": ("Rotor.Azimuth", "azimuth of blade 1"),
     "relative_wind": ("Wind.RelativeSpeed", "wind speed that a sensor on the hub measures"),
@@ -82,6 +83,14 @@ _INITIAL = {"fa1": "FA1", "fa2": "FA2", "ss1": "SS1", "ss2": "SS2"}
 _INPUTS = {
     "blade_pitch": ("Rotor.BladePitch", "collective blade pitch"),
     "generator_torque": ("Generator.Torque", "torque on the generator's shaft"),
+    "torque_command": (
+        "Generator.TorqueCommand",
+        "torque on the generator's shaft, in place of the controller's; negative: none",
+    ),
+    "power_command": (
+        "Generator.PowerCommand",
+        "electrical power, unless there is a torque command; negative: none",
+    ),
     "wind": ("Wind.Speed", "wind speed of the whole rotor, at hub height"),
     "wind_lateral": (
         "Wind.LateralSpeed",

@@ -207,6 +207,11 @@ class FmuTables:
     line_drag: tuple[LineDrag, ...] | None = None
     wind_filter: np.ndarray | None = None
 
+    @property
+    def controlled(self) -> bool:
+        """Whether the controller acts inside the FMU."""
+        return self.rotor is not None and self.rotor.control is not None
+
 
 def drift_table(drift: QTF | None, heading: float) -> np.ndarray:
     """Second-order transfer functions (k, k, 6) of waves from one side, turned to waves along x."""

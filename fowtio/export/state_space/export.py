@@ -36,9 +36,9 @@ from fowtio.results.study_results import StudyResults, build
 from fowtio.study.study_file import Study
 from model.dynamics.settings import Settings
 from model.loads.channels import ChannelResponse, LinearOutputs
-from model.state_space.equations import SENSED, WINDS, LinearEquations
+from model.state_space.equations import WINDS, LinearEquations
 from model.state_space.reduction import Reduction
-from model.turbine.control.tangent import CONTROLS
+from model.turbine.control.tangent import CONTROLS, SENSED
 from model.turbine.structure.kinematics import ROOT_CHANNELS
 
 
@@ -95,7 +95,7 @@ def state_space(
     case = _load_case(model, case)
     if steady_wind or (loop == "open" and model.controller is not None and case.parked is None):
         case = replace(case, turbulence=None)
-    settings = settings or (model.source.study.settings if model.source else Settings())
+    settings = settings or model.settings
     # The wave loads on members are interpolated, and their phases turn fast in short waves.
     assembly = assemble_model(model, [case], fitting_settings(settings, 6 if model.hull else 1))
     require_plausible(assembly_alerts(assembly), case.name)

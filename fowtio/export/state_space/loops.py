@@ -7,13 +7,11 @@ from dataclasses import dataclass, field, replace
 import numpy as np
 
 from fowtio.analysis.results import LoadCaseResult
-from model.blocks import Block, Signals, connect
+from model.blocks import Block, Signals
 from model.dynamics.dofs import reindex
-from model.state_space.equations import SENSED, LinearEquations
-from model.state_space.reduction import Reduction, generator_speed
-from model.turbine.control.tangent import CONTROLS, SENSORS, SIGNALS, TangentRotor
-
-_MEASURED = {"generator_speed": "rad/s", **SENSORS}
+from model.state_space.equations import LinearEquations
+from model.state_space.reduction import Reduction
+from model.turbine.control.tangent import CONTROLS, MEASURED
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -47,17 +45,7 @@ def with_closed_loop(result: LoadCaseResult, equations: LinearEquations) -> Line
     """Return the equations for the fits: in steady wind, their rotor has the `CONTROLS` too."""
     if result.point.controlled is None or result.rotor is not None:
         return equations
-    return replace(equations, rotor=_loop(result.point.controlled.in_wind.tangent, closed=True))
-
-
-def _controller(tangent: TangentRotor) -> Block:
-    return replace(tangent.controller, inputs=_MEASURED)
-
-
-def _loop(tangent: TangentRotor, *, closed: bool) -> Block:
-    """Return the `SIGNALS` per `SENSED` and `CONTROLS`, which add to those of the controller."""
-    feedback = [generator_speed("rotor_speed"), _controller(tangent)] if closed else []
-    return connect([tangent.plant, *feedback], SENSED | CONTROLS, SIGNALS)
+    return replace(equations, rotor=result.point.controlled.in_wind.tangent.loop(closed=True))
 
 
 def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) -> Loop:
@@ -70,16 +58,16 @@ def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) ->
         return Loop(equations=equations, description=text)
     if rotor := reduction.rotor:
         text = "closed loop, best linear approximation in the turbulence"
-        return Loop(equations=equations, description=text, rotor=rotor, sensors=_MEASURED)
+        return Loop(equations=equations, description=text, rotor=rotor, sensors=MEASURED)
     tangent = point.controlled.in_wind.tangent
-    rotor = _loop(tangent, closed=closed)
+    rotor = tangent.loop(closed=closed)
     return Loop(
         equations=replace(equations, rotor=rotor),
         description=f"{'closed' if closed else 'open'} loop in steady wind",
         controls={name: point.mean_offset[name] for name in CONTROLS},
         rotor=rotor,
-        controller=None if closed else _controller(tangent),
-        sensors=_MEASURED,
+        controller=None if closed else tangent.controller,
+        sensors=MEASURED,
     )
 
 

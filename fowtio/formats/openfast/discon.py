@@ -14,10 +14,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import numpy as np
+from numpy.typing import ArrayLike
 
 from fowtio.atomic import copy_path, inside, write_file
 from fowtio.errors import FormatError
@@ -26,6 +27,7 @@ from fowtio.formats.openfast.input import InputFile, tokens
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.text import find_file_or_beside, number, read_lines
 from model.turbine.control.controller import (
+    FLOATING_HIGH_PASS,
     PASS,
     Filter,
     MotionFeedback,
@@ -93,7 +95,8 @@ def read_discon(path: str | Path) -> Discon:
         torque=_torque_control(file, ratio),
         smoother=smoother,
         estimator=_estimator(file),
-        feedback=_feedback(file),
+        floating=_floating_feedback(file),
+        tower_damper=_tower_damper(file),
         source=str(path),
     )
     name = file.text("PerfFileName", "")
@@ -143,6 +146,23 @@ def write_parameters(path: Path, folder: Path) -> Path:
     return write_file(inside(folder, "DISCON.IN"), text + "\n")
 
 
+def with_gains(path: Path, gains: Mapping[str, ArrayLike]) -> bytes:
+    """Return a DISCON.IN file with other values; all other lines and all comments stay as they are.
+
+    A nonzero `Fl_Kp` switches the floating feedback on. Inputs that the file lacks are appended.
+    """
+    content = path.read_bytes().decode("latin-1")  # this encoding preserves every byte
+    ending = "\r\n" if "\r\n" in content else "\n"
+    file = parameters_of_lines(path, content.split(ending))
+    values = dict(gains)
+    if np.any(values.get("Fl_Kp", 0)) and not file.integer("Fl_Mode", 0):
+        values |= {"Fl_Mode": 2, "Fl_n": 1}
+        if not file.has("F_FlHighPassFreq"):
+            values["F_FlHighPassFreq"] = FLOATING_HIGH_PASS
+    texts = {name: " ".join(f"{x:.6g}" for x in np.ravel(value)) for name, value in values.items()}
+    return ending.join(_with_values(file, texts).lines).encode("latin-1")
+
+
 def external_controllers(path: Path) -> list[NativeLibrary]:
     """Return the library that ROSCO would load for Ext_Mode, which need not be an existing path.
 
@@ -168,8 +188,11 @@ def parameters_of_lines(path: Path, lines: list[str]) -> InputFile:
 def _with_values(file: InputFile, values: Mapping[str, object]) -> InputFile:
     lines = list(file.lines)
     for name, value in values.items():
-        at = file.line(name) - 1 if file.has(name) else len(lines)
-        lines[at : at + 1] = [f"{value}   ! {name}"]
+        if file.has(name):
+            old, _, comment = lines[file.line(name) - 1].partition("!")
+            lines[file.line(name) - 1] = f"{value} ".ljust(min(len(old), 20)) + f"!{comment}"
+        else:  # before the end of the last line, if the file has one
+            lines.insert(len(lines) - (not lines[-1]), f"{value}   ! {name}")
     return parameters_of_lines(file.path, lines)
 
 
@@ -178,7 +201,7 @@ def _new_inputs(file: InputFile) -> dict[str, object]:
     corner = file.text("F_WECornerFreq", "0.20944")  # rad/s, a constant in early versions
     values: dict[str, object] = {"F_WECornerFreq": corner, "F_VSRefSpdCornerFreq": corner}
     if file.integer("Fl_Mode", 0):
-        values["F_FlHighPassFreq"] = 0.01
+        values["F_FlHighPassFreq"] = FLOATING_HIGH_PASS
     if file.has("F_NotchType") and file.number("FA_KI", 0.0) > 0:  # -1 switched the damper off
         values |= {"TD_Mode": 1, "FA_HPFCornerFreq": file.text("FA_HPF_CornerFreq", "0")}
     if file.integer("IPC_ControlMode", 0):  # active at all wind speeds
@@ -361,28 +384,29 @@ def _estimator(file: InputFile) -> WindEstimator:
     )
 
 
-def _feedback(file: InputFile) -> tuple[MotionFeedback, ...]:
-    """Return floating feedback and tower damper."""
-    out = []
+def _floating_feedback(file: InputFile) -> MotionFeedback:
+    """Return it with its filters also if it is switched off, so that a gain can be given later."""
     mode = file.integer("Fl_Mode", 0)
-    if mode:
-        corner = _numbers(file, "F_FlCornerFreq")
-        damping = corner[1] if len(corner) > 1 else 1.0
-        high = high_pass(file.number("F_FlHighPassFreq"))
-        filters = [low_pass(corner[0], damping), high, *_notches(file, "TwrTop")]
-        gain, wind = (_table(file, "Fl_n", name)[0] for name in ("Fl_Kp", "Fl_U"))
-        if len(wind) != len(gain):
-            wind = np.zeros(1)
-        out.append(
-            MotionFeedback(
-                rotational=mode == 2, wind=wind, gain=-gain[: len(wind)], filter=_in_series(filters)
-            )
-        )
-    if file.integer("TD_Mode", 0):
-        gain = np.array([file.number("FA_KI")])
-        high = high_pass(file.number("FA_HPFCornerFreq"))
-        out.append(MotionFeedback(rotational=False, wind=np.zeros(1), gain=gain, filter=high))
-    return tuple(out)
+    high = high_pass(file.number("F_FlHighPassFreq", FLOATING_HIGH_PASS))
+    corner = _numbers(file, "F_FlCornerFreq")
+    feedback = MotionFeedback(
+        rotational=mode != 1,
+        corner=np.append(corner, [0.0, 1.0][len(corner) :])[:2],
+        filter=_in_series([high, *_notches(file, "TwrTop")]),
+    )
+    if not mode:
+        return feedback
+    gain, wind = (_table(file, "Fl_n", name)[0] for name in ("Fl_Kp", "Fl_U"))
+    if len(wind) != len(gain):
+        wind = np.zeros(1)
+    return replace(feedback, wind=wind, gain=-gain[: len(wind)])
+
+
+def _tower_damper(file: InputFile) -> MotionFeedback:
+    if not file.integer("TD_Mode", 0):
+        return MotionFeedback()
+    gain = np.array([file.number("FA_KI")])
+    return MotionFeedback(gain=gain, filter=high_pass(file.number("FA_HPFCornerFreq")))
 
 
 def _recognises(path: Path, head: bytes) -> bool:

@@ -11,12 +11,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 from scipy.optimize import isotonic_regression
 
-from fowtio.analysis.load_case_points import (
-    OperatingPoints,
-    as_assembly,
-    assemble_model,
-    steady_case,
-)
+from fowtio.analysis.load_case_points import OperatingPoints, modal_points
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
 from fowtio.report import chart
@@ -28,7 +23,6 @@ from fowtio.report.table import Table, columns, damping_cell
 from fowtio.study.building.model import build
 from fowtio.study.study_file import Study, load
 from model.describe import brief_repr, quantity
-from model.dynamics.settings import Settings
 from model.turbine.linearisation.modes import STANDSTILL, NamedModes, named_modes, track
 
 if TYPE_CHECKING:
@@ -161,11 +155,7 @@ def campbell(model: Model | Study | str | Path, wind_speeds: Sequence[float] = (
     """
     if not isinstance(model, Model):
         model = build(model if isinstance(model, Study) else load(model))
-    cases = [steady_case(float(speed)) for speed in wind_speeds]
-    settings = model.source.study.settings if model.source else Settings()
-    return assembly_campbell(
-        assemble_model(model, cases, settings) if cases else as_assembly(model)
-    )
+    return assembly_campbell(modal_points(model, wind_speeds))
 
 
 def assembly_campbell(assembly: OperatingPoints) -> Campbell:

@@ -10,7 +10,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import (
     OperatingPoints,
     assemble_model,
-    cases_at_speeds,
+    modal_points,
     steady_case,
 )
 from fowtio.study.building.model import build
@@ -22,14 +22,13 @@ def assemble_study(
 ) -> OperatingPoints:
     """Read a study, and assemble its model at its own load cases or at others.
 
-    For `speeds` [m/s], see `cases_at_speeds`.
+    For `speeds` [m/s], see `modal_points`.
     """
     model = build(study if cases is None else replace(study, cases=tuple(cases)))
     assert model.source is not None
-    cases = model.source.load_cases
     if speeds is not None:
-        cases = cases_at_speeds(cases, speeds)
-    return assemble_model(model, cases, study.settings)
+        return modal_points(model, speeds)
+    return assemble_model(model, model.source.load_cases, study.settings)
 
 
 def check_study(path: Study | str | Path) -> OperatingPoints:

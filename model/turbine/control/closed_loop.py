@@ -355,7 +355,8 @@ def linear_rotor(wind: RotorInWind, omega: NDArray) -> tuple[NDArray, RotorRespo
     """Return the signals (k) in a steady wind, and the responses at omega (n) [rad/s]."""
     tangent = wind.tangent
     finite = np.isfinite(tangent.steady).all()  # the caller reports a divergence
-    changes = tangent.loop(closed=True)(omega) if finite else np.zeros((len(omega), _SIGNALS, 3))
+    loop = tangent.loop(closed=True) if finite else None
+    changes = loop(omega) if loop else np.zeros((len(omega), _SIGNALS, 3))
     to_wind, velocity, rate = changes.T[:3]
     response = RotorResponse(
         omega=omega,
@@ -363,5 +364,6 @@ def linear_rotor(wind: RotorInWind, omega: NDArray) -> tuple[NDArray, RotorRespo
         to_wind=to_wind,
         to_feedback=np.stack([velocity, rate], axis=1),
         nacelle=_NO_NACELLE,
+        states=loop,
     )
     return tangent.steady, response

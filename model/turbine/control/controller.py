@@ -274,17 +274,24 @@ class MotionFeedback:
         Estimated wind of the gains [m/s].
     gain : (k,) array
         Blade pitch per velocity or rate [rad s/m or s].
+    corner : (2,) array
+        Frequency [rad/s] and damping ratio of a low-pass filter; a frequency of 0 omits it.
     filter : Filter
-        Of the velocity or rate.
+        Further filters of the velocity or rate.
     """
 
-    rotational: bool
-    wind: NDArray
-    gain: NDArray
-    filter: Filter
+    rotational: bool = False
+    wind: NDArray = field(default_factory=lambda: np.zeros(1))
+    gain: NDArray = field(default_factory=lambda: np.zeros(1))
+    corner: NDArray = field(default_factory=lambda: np.array([0.0, 1.0]))
+    filter: Filter = PASS
 
     def __post_init__(self) -> None:
-        freeze(self, wind=("k",), gain=("k",))
+        freeze(self, wind=("k",), gain=("k",), corner=(2,))
+
+
+FLOATING_HIGH_PASS = 0.01  # rad/s, a constant in early versions of ROSCO
+NO_FLOATING_FEEDBACK = MotionFeedback(rotational=True, filter=high_pass(FLOATING_HIGH_PASS))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -301,6 +308,8 @@ class RotorController:
         None with the blade pitch held at `held_pitch`.
     held_pitch : float
         [rad]
+    floating, tower_damper : MotionFeedback
+        Their gains are zero if they are switched off.
     """
 
     speed_filter: Filter
@@ -310,5 +319,28 @@ class RotorController:
     torque: TorqueControl
     smoother: SetPointSmoother | None = None
     estimator: WindEstimator | None = None
-    feedback: tuple[MotionFeedback, ...] = ()
+    floating: MotionFeedback = NO_FLOATING_FEEDBACK
+    tower_damper: MotionFeedback = MotionFeedback()
     source: str = ""
+
+    @property
+    def feedback(self) -> tuple[MotionFeedback, ...]:
+        """Floating feedback and tower damper, as far as they act."""
+        return tuple(part for part in (self.floating, self.tower_damper) if part.gain.any())
+
+
+def rosco_gains(gear_ratio: float) -> dict[str, tuple[str, float]]:
+    """Return the attribute of a `RotorController` for ROSCO's inputs, and its value per unit.
+
+    ROSCO's gains refer to the generator shaft.
+    """
+    return {
+        "PC_GS_angles": ("pitch.schedule", 1.0),
+        "PC_GS_KP": ("pitch.proportional", gear_ratio),
+        "PC_GS_KI": ("pitch.integral", gear_ratio),
+        "VS_KP": ("torque.proportional", gear_ratio**2),
+        "VS_KI": ("torque.integral", gear_ratio**2),
+        "Fl_Kp": ("floating.gain", -1.0),
+        "F_FlCornerFreq": ("floating.corner", 1.0),
+        "FA_KI": ("tower_damper.gain", 1.0),
+    }

@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
+from model.blocks import Block
 from model.conventions import freeze
 from model.dynamics.dofs import reindex
 from model.environment.rotor_wind import rotor_sensitivity
@@ -136,6 +137,8 @@ class RotorResponse:
         Of the simulation from which the responses were identified [rad/s].
     mean_change : (k,) array or None
         Mean signals on the moving floater less those of the operating point.
+    states : Block or None
+        In steady wind, the closed `TangentRotor.loop` from which the responses were computed.
     """
 
     omega: NDArray
@@ -145,6 +148,7 @@ class RotorResponse:
     nacelle: NacelleMotion
     nyquist: float | None = None
     mean_change: NDArray | None = None
+    states: Block | None = None
 
     def __post_init__(self) -> None:
         k = len(ROTOR_SIGNALS)

@@ -98,8 +98,6 @@ class RotorSchedule:
             The fine pitch lies outside the table, or no blade pitch in it holds the rated power.
         """
         ratio, fine = best_point(rotor, self.fine_pitch)
-        gain = np.array([self.platform_feedback])
-        feedback = MotionFeedback(rotational=False, wind=np.zeros(1), gain=gain, filter=PASS)
         return RotorController(
             speed_filter=PASS,
             pitch=self._pitch_control(rotor, inertia, fine),
@@ -107,7 +105,7 @@ class RotorSchedule:
             torque=self._torque_curve(
                 rotor_derivatives(rotor, rotor.radius, ratio, fine), efficiency
             ),
-            feedback=(feedback,) if self.platform_feedback else (),
+            floating=MotionFeedback(gain=np.array([self.platform_feedback])),
         )
 
     def _torque_curve(self, best: RotorDerivatives, efficiency: float) -> TorqueControl:
@@ -141,23 +139,14 @@ class RotorSchedule:
         """Return gains at each blade pitch of the table at which the rated power can be held."""
         torque = self.rated_power / self.rated_speed
         slope = TORQUE_LAWS[self.torque_law] * torque / self.rated_speed
-        ratios = np.linspace(rotor.tip_speed_ratio[-1], rotor.tip_speed_ratio[0], 400)
-        winds = self.rated_speed * rotor.radius / ratios
-        schedule = []
-        for pitch in rotor.pitch[rotor.pitch >= fine + _FIRST_GAINS]:
-            torques = mean_loads(rotor, winds, self.rated_speed, pitch, 0.0)[1]
-            if torques.max() > torque:
-                wind = np.interp(torque, np.maximum.accumulate(torques), winds)
-                point = rotor_derivatives(rotor, wind, self.rated_speed, pitch)
-                if point.torque_pitch < 0:
-                    poles = self.loop_frequency, self.loop_damping
-                    schedule.append((pitch, *pitch_gains(point, inertia, *poles, slope=slope)))
-        if not schedule:
-            raise ValueError(f"no blade pitch of the table holds {self.rated_power / 1e6:g} MW")
-        angles, proportional, integral = np.transpose(schedule)
+        pitches = rotor.pitch[rotor.pitch >= fine + _FIRST_GAINS]
+        points = at_constant_torque(rotor, self.rated_speed, torque, pitches)
+        poles = self.loop_frequency, self.loop_damping
+        gains = [pitch_gains(point, inertia, *poles, slope=slope) for point in points]
+        proportional, integral = np.transpose(gains)
         return PitchControl(
             speed=self.rated_speed,
-            schedule=angles,
+            schedule=np.array([point.pitch for point in points]),
             proportional=-proportional,  # as in ROSCO, they multiply the deficit of the speed
             integral=-integral,
             lowest=fine,
@@ -167,6 +156,30 @@ class RotorSchedule:
             minimum_wind=np.zeros(0),
             minimum_pitch=np.zeros(0),
         )
+
+
+def at_constant_torque(
+    rotor: RotorPerformance, speed: float, torque: float, pitches: np.ndarray
+) -> list[RotorDerivatives]:
+    """Return the operating points at those blade pitches [rad] that can hold a torque [N m].
+
+    Raises
+    ------
+    ValueError
+        There is no such point at this rotor speed [rad/s].
+    """
+    ratios = np.linspace(rotor.tip_speed_ratio[-1], rotor.tip_speed_ratio[0], 400)
+    winds = speed * rotor.radius / ratios
+    points = []
+    for pitch in pitches:
+        torques = mean_loads(rotor, winds, speed, pitch, 0.0)[1]
+        if torques.max() > torque:
+            wind = np.interp(torque, np.maximum.accumulate(torques), winds)
+            points.append(rotor_derivatives(rotor, wind, speed, pitch))
+    points = [point for point in points if point.torque_pitch < 0]
+    if not points:
+        raise ValueError(f"no blade pitch of the table holds {torque * speed / 1e6:g} MW")
+    return points
 
 
 def pitch_gains(

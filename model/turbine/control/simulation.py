@@ -30,6 +30,7 @@ from model.turbine.control.controller import (
     RotorController,
     SetPointSmoother,
     WindEstimator,
+    low_pass,
 )
 
 OUTPUTS = ("rotor_speed", "pitch", "torque", "power", "thrust", "wind_estimate")
@@ -263,7 +264,9 @@ class RotorStep:
     def _feedback(self) -> tuple[time_step.Feedback, ...]:
         parts = [
             time_step.Feedback(
-                1 + int(p.rotational), _curve(p.wind, p.gain), self._filter(p.filter)
+                1 + int(p.rotational),
+                _curve(p.wind, p.gain),
+                self._filter(low_pass(*p.corner).then(p.filter)),
             )
             for p in self.control.feedback
         ]

@@ -19,6 +19,9 @@ from model.turbine.control.simulation import OUTPUTS, ControlledRotor, RotorStep
 
 SIGNALS = dict(zip(ROTOR_SIGNALS, ("rad/s", "rad", "N m", "W", "N"), strict=True))
 SENSORS = {"relative_wind": "m/s", "nacelle_velocity": "m/s", "nacelle_pitch_rate": "rad/s"}
+SENSED = SENSORS | {"generator_slip": "rad/s"}
+"""What the rotor takes from the motion. The slip is the generator speed less `rotor_speed`."""
+MEASURED = {"generator_speed": "rad/s", **SENSORS}
 CONTROLS = {"blade_pitch": "rad", "generator_torque": "N m"}
 
 _SETTLING_STEP = 0.1  # s at full scale, of the simulation that finds the steady state
@@ -49,7 +52,7 @@ class TangentRotor:
     plant : Block
         From the relative wind and the `CONTROLS` to rotor speed, power and thrust.
     controller : Block
-        From rotor speed and `SENSORS` to the `CONTROLS`, with filters, estimator and actuator.
+        From the `MEASURED` to the `CONTROLS`, with filters, estimator and actuator.
     """
 
     steady: NDArray
@@ -70,8 +73,15 @@ class TangentRotor:
         return TangentRotor(steady, with_factors(self.plant), with_factors(self.controller))
 
     def loop(self, *, closed: bool) -> Block:
-        """Return the `SIGNALS` per `SENSORS` and `CONTROLS`, which add to the controller's."""
-        return connect([self.plant, self.controller][: 1 + closed], SENSORS | CONTROLS, SIGNALS)
+        """Return the `SIGNALS` per `SENSED` and `CONTROLS`, which add to the controller's."""
+        feedback = [generator_speed("rotor_speed"), self.controller] if closed else []
+        return connect([self.plant, *feedback], SENSED | CONTROLS, SIGNALS)
+
+
+def generator_speed(rotor_speed: str) -> Block:
+    """Return what the controller measures, on the low-speed shaft, from a named speed signal."""
+    inputs = dict.fromkeys((rotor_speed, "generator_slip"), "rad/s")
+    return Block.of([[1.0, 1.0]], {}, inputs, {"generator_speed": "rad/s"})
 
 
 def tangent_rotor(rotor: ControlledRotor, wind: float) -> TangentRotor:
@@ -187,6 +197,6 @@ def _controller(step: RotorStep, steady: NDArray, wind: float) -> Block:
         c=2 * c @ inverse,
         d=d - c @ inverse @ b,
         states=states,
-        inputs={"rotor_speed": "rad/s", **SENSORS},
+        inputs=MEASURED,
         outputs=CONTROLS,
     )

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 
 import numpy as np
 
+from fowtio.export.fmu.description import COMMANDS
 from fowtio.export.fmu.tables import FmuRotor
 from model.state_space.ports import SENSED_BLEND
 from model.turbine.aero.dynamic_inflow import FEEDTHROUGH
@@ -48,6 +49,7 @@ def rotor_arrays(r: FmuRotor, columns: Sequence[str]) -> dict:
         out |= grouped("control", _numbers(r.control) | _curves(r.control) | _filters(r.control))
         out |= grouped("control.known_torque", _table(r, r.known_torque))
         out |= {"control.start": r.control_start.T, "control.efficiency": r.efficiency}
+        out["control.command"] = [columns.index(name) for name in COMMANDS]
         out |= _kalman(r.control) | _feedback(r.control)
     return out
 

@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.formats.deck.turbine.condition import Condition
 from fowtio.formats.deck.turbine.servodyn import ServoDyn, VariableSpeed
 from fowtio.formats.openfast.input import read_input
-from model.turbine.control.controller import PASS, RotorController, TorqueControl
+from model.turbine.control.controller import PASS, MotionFeedback, RotorController, TorqueControl
 
 
 def deck_controller(servodyn: ServoDyn, condition: Condition, gear_ratio: float) -> RotorController:
@@ -29,7 +29,10 @@ def deck_controller(servodyn: ServoDyn, condition: Condition, gear_ratio: float)
     if operating and not condition.generating:
         torque = replace(torque, mode="none")
     if operating and pitch is not None:
-        controller = replace(controller, pitch=None, held_pitch=pitch, smoother=None, feedback=())
+        off = MotionFeedback()
+        controller = replace(
+            controller, pitch=None, held_pitch=pitch, smoother=None, floating=off, tower_damper=off
+        )
     return replace(controller, torque=torque)
 
 

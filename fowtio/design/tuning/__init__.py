@@ -1,0 +1,1 @@
+"""Stability margins and gains of the blade pitch controller on the floater."""

@@ -1,0 +1,138 @@
+"""The loop from blade pitch to generator speed on the floater, and its stability margins.
+
+The loop is broken at the output of the PI controller. The torque control and the feedback of the
+nacelle motion remain closed, so a factor on the loop gain is a factor on the PI gains.
+
+References
+----------
+K. J. Åström and R. M. Murray, Feedback Systems, Princeton University Press, 2008, chapter 9.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.blocks import Block
+from model.describe import brief_repr
+from model.dynamics.dofs import platform_matrix, reindex
+from model.dynamics.modes import Modes
+from model.system.assemble import FreeFloater, MeanPosition, System
+from model.turbine.control.tangent import SENSED, TangentRotor
+
+# Over the frequency scale of the hull. The steps of 1.2 % resolve a surge damping of about 1 %.
+_FREQUENCIES = np.geomspace(0.005, 30.0, 720)
+_SAME_POLE = 0.03  # relative distance between a natural mode and its pole in one state matrix
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Margins:
+    """The loop gain L at one wind speed, and its distances from instability.
+
+    Attributes
+    ----------
+    omega, gain : (n,) arrays
+        Frequencies [rad/s] and the complex L. The closed loop has the denominator 1 + L.
+    stable : bool
+        By the Nyquist criterion, if the floater is stable with constant blade pitch and torque.
+    """
+
+    omega: NDArray
+    gain: NDArray
+    stable: bool
+
+    __repr__ = brief_repr
+
+    @property
+    def modulus(self) -> tuple[float, float]:
+        """The least distance of L from -1, negative if the loop is unstable, and its frequency."""
+        # The nearest point may lie between two frequencies.
+        start, step = 1 + self.gain[:-1], np.diff(self.gain)
+        along = np.clip(-(start * step.conj()).real / np.maximum(abs(step) ** 2, 1e-300), 0, 1)
+        distance = np.abs(start + along * step)
+        k = distance.argmin()
+        return float(distance[k] if self.stable else -distance[k]), float(self.omega[k])
+
+    @property
+    def critical_factors(self) -> list[tuple[float, float]]:
+        """Each factor on the PI gains that puts a pole on the imaginary axis, and its frequency."""
+        crossings = self._where_zero(self.gain.imag)
+        return [(-1 / gain.real, omega) for gain, omega in crossings if gain.real < 0]
+
+    @property
+    def gain_margin(self) -> float:
+        """The critical factor that is nearest to 1 by its ratio; infinite without any."""
+        factors = (factor for factor, _ in self.critical_factors)
+        return min(factors, key=lambda factor: abs(np.log(factor)), default=np.inf)
+
+    @property
+    def phase_margin(self) -> float:
+        """The least angle [rad] between -1 and L where |L| is 1, negative if it is unstable."""
+        crossings = self._where_zero(np.abs(self.gain) - 1)
+        angle = min((abs(np.angle(-gain)) for gain, _ in crossings), default=np.inf)
+        return float(angle if self.stable else -angle)
+
+    def _where_zero(self, values: NDArray) -> list[tuple[complex, float]]:
+        """Return L and the frequency wherever values (n,) change their sign."""
+        k = np.flatnonzero(values[:-1] * values[1:] < 0)
+        at = k + values[k] / (values[k] - values[k + 1])
+        gain, omega = (np.interp(at, np.arange(len(values)), x) for x in (self.gain, self.omega))
+        return list(zip(gain.tolist(), omega.tolist(), strict=True))
+
+
+class SpeedLoop:
+    """The floater and its rotor at a steady operating point, for any controller and any drag."""
+
+    def __init__(self, system: System, mean: MeanPosition, tangent: TangentRotor):
+        self.omega = system.hydro.frequency_scale * _FREQUENCIES
+        floater = FreeFloater(system, mean)
+        self._dofs = floater.dofs
+        self._impedance = np.add(*floater.impedances(self.omega))[:, : len(floater.dofs)]
+        position, velocity = reindex(system.sensed, system.dofs, floater.dofs)
+        self._sensed = position + 1j * self.omega[:, None, None] * velocity
+        self._rotor = tangent.loop(closed=False)(self.omega)
+
+    def plant(self, drag_damping: NDArray) -> NDArray:
+        """Return the `MEASURED` (n, 4, 2) per unit of `CONTROLS`, with a drag damping (6, 6)."""
+        by_motion, by_signals = np.split(self._impedance, [len(self._dofs)], axis=2)
+        drag = 1j * self.omega[:, None, None] * platform_matrix(self._dofs, drag_damping)
+        sensed = -self._sensed @ np.linalg.solve(by_motion + drag, by_signals)
+        by_sensed, by_controls = np.split(self._rotor, [len(SENSED)], axis=2)
+        signals = np.linalg.solve(np.eye(sensed.shape[2]) - by_sensed @ sensed, by_controls)
+        sensors, slip = np.split(sensed @ signals, [-1], axis=1)
+        return np.concatenate([signals[:, :1] + slip, sensors], axis=1)
+
+    def margins(self, controller: Block, drag_damping: NDArray) -> Margins:
+        """Return those of a controller from the `MEASURED` to the `CONTROLS`."""
+        plant, gains = self.plant(drag_damping), controller(self.omega)
+        closed = np.linalg.det(np.eye(2) - gains @ plant)
+        gains[:, 0, 0] = 0.0
+        broken = np.linalg.det(np.eye(2) - gains @ plant)
+        # An integrator lets the phase begin at -90°. Each unstable pair of poles then takes a turn.
+        phase = np.unwrap(np.angle(closed))
+        return Margins(omega=self.omega, gain=closed / broken - 1, stable=abs(phase[-1]) < np.pi)
+
+
+def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
+    """Return the frequency [rad/s] and the damping ratio of the mode of the rotor speed.
+
+    Beside the natural modes, it has the pole in which the pitch integrator participates most. If
+    that is real, the pole of the rotor speed completes it, and the damping ratio exceeds 1.
+    """
+    rotor = floater.system.rotor and floater.system.rotor.states
+    assert rotor is not None
+    typical = floater.system.hydro.frequency_scale / 3
+    poles, shapes = np.linalg.eig(floater.state_matrix(rotor, typical))
+    participation = np.abs(shapes * np.linalg.inv(shapes).T)
+    share = (participation / participation.sum(axis=0))[-len(rotor.states) :]
+    known = modes.frequency * (np.sqrt(modes.damping_ratio**2 - 1 + 0j) - modes.damping_ratio)
+    is_known = np.abs(poles[:, None] / known - 1).min(axis=1) < _SAME_POLE
+    by_state = dict(zip(rotor.states, np.where(is_known, 0.0, share), strict=True))
+    of_speed = poles[by_state["rotor_speed"].argmax()]
+    first = poles[by_state.get("pitch_integrator", by_state["rotor_speed"]).argmax()]
+    # With high gains, the fast pole joins that of the speed filter and becomes complex.
+    second = first.conjugate() if first.imag else np.copysign(abs(of_speed), of_speed.real)
+    frequency = float(np.sqrt(abs(first * second)))
+    return frequency, float(-(first + second).real / (2 * frequency))

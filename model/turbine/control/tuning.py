@@ -1,0 +1,84 @@
+"""ROSCO's generic tuning of the blade pitch controller and of the floating feedback.
+
+References
+----------
+N. J. Abbas et al., A reference open-source controller for fixed and floating offshore wind
+turbines, Wind Energy Science 7 (2022), 53-73, sections 4 and 5.5.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+from numpy.polynomial import Polynomial
+
+from model.turbine.control.schedule import at_constant_torque, pitch_gains
+from model.turbine.control.simulation import ControlledRotor
+
+_CUT_OUT = 25.0  # m/s at full scale
+_FEEDBACK_WIND = 1.05  # of the rated wind speed; the floating feedback is tuned there
+
+
+class GenericTuning:
+    """The gains that follow from the rotor table above rated wind speed, on a fixed foundation.
+
+    The table is that of the controller if it has one, as in ROSCO's toolbox.
+
+    Attributes
+    ----------
+    rated_wind, cut_out : float
+        [m/s]
+
+    Raises
+    ------
+    ValueError
+        The controller holds the blade pitch, or the rotor cannot reach its rated torque.
+    """
+
+    def __init__(self, rotor: ControlledRotor):
+        self.rotor = rotor
+        pitch, table = rotor.controller.pitch, rotor.known or rotor.performance
+        if pitch is None:
+            raise ValueError("the controller holds the blade pitch, so there is no loop to tune")
+        self._pitch = pitch
+        self._torque = rotor.controller.torque.rated_torque / rotor.gearbox_efficiency
+        angles = np.linspace(pitch.fine, table.pitch[-1], 120)
+        self._points = at_constant_torque(table, pitch.speed, self._torque, angles)
+        self.rated_wind = self._points[0].wind_speed
+        self.cut_out = min(_CUT_OUT * rotor.time_scale, self._points[-1].wind_speed)
+
+    def _values(self, name: str) -> list[float]:
+        return [getattr(point, name) for point in self._points]
+
+    def _at(self, wind: np.ndarray | float, name: str) -> np.ndarray:
+        return np.interp(wind, self._values("wind_speed"), self._values(name))
+
+    def schedule(self, frequency: float, damping_ratio: float) -> np.ndarray:
+        """Return the proportional and the integral gains (2, g) of `PitchControl`.
+
+        They give the rotor speed a natural frequency [rad/s] and a damping ratio, if the
+        derivatives of the torque are linear in the wind speed. The true sensitivity to the blade
+        pitch nearly vanishes at rated wind speed, and would give gains without bound.
+        """
+        winds = np.linspace(self.rated_wind, self.cut_out, 31)[1:]
+        by_speed = Polynomial.fit(winds, self._at(winds, "torque_speed"), 1)
+        by_pitch = Polynomial.fit(winds, self._at(winds, "torque_pitch"), 1)
+        slope = -self._torque / self._pitch.speed
+        slope = slope if self.rotor.controller.torque.constant_power else 0.0
+        at = np.interp(self._pitch.schedule, self._values("pitch"), self._values("wind_speed"))
+        gains = []
+        for wind in np.minimum(at, self.cut_out):
+            fit = replace(self._points[0], torque_speed=by_speed(wind), torque_pitch=by_pitch(wind))
+            gains.append(
+                pitch_gains(fit, self.rotor.inertia, frequency, damping_ratio, slope=slope)
+            )
+        return -np.transpose(gains)  # as in ROSCO, they multiply the deficit of the speed
+
+    def floating_gain(self, hub_height: float) -> float:
+        """Return the gain of `MotionFeedback` that keeps the torque constant as the hub moves."""
+        wind = _FEEDBACK_WIND * self.rated_wind
+        per_velocity = -self._at(wind, "torque_wind") / self._at(wind, "torque_pitch")
+        return float(
+            per_velocity * (hub_height if self.rotor.controller.floating.rotational else 1)
+        )
