@@ -123,7 +123,7 @@ def steady_case(wind_speed: float) -> LoadCase:
 
 
 def modal_points(model: Model, speeds: Sequence[float] = ()) -> OperatingPoints:
-    """Return the operating points for natural modes, at wind speeds [m/s] or else in all load cases.
+    """Return the operating points for natural modes, at wind speeds [m/s] or in all load cases.
 
     A load case at one of these wind speeds gives the current. A turbine with its controller is in
     steady wind, because only there the closed loop is linear and has poles.

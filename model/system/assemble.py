@@ -451,7 +451,7 @@ def natural_modes(
         whole = z[:, :q, :q] - z[:, :q, q:] @ np.linalg.solve(z[:, q:, q:], z[:, q:, :q])
         return np.stack([of_floater[:, :q, :q], whole - of_floater[:, :q, :q]])
 
-    rotor = system.rotor and system.rotor.states
+    rotor = system.rotor.states if system.rotor else None
 
     def poles(omega: float) -> tuple[np.ndarray, np.ndarray]:
         assert rotor is not None

@@ -121,7 +121,7 @@ def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
     Beside the natural modes, it has the pole in which the pitch integrator participates most. If
     that is real, the pole of the rotor speed completes it, and the damping ratio exceeds 1.
     """
-    rotor = floater.system.rotor and floater.system.rotor.states
+    rotor = floater.system.rotor.states if floater.system.rotor else None
     assert rotor is not None
     typical = floater.system.hydro.frequency_scale / 3
     poles, shapes = np.linalg.eig(floater.state_matrix(rotor, typical))

@@ -30,7 +30,7 @@ from fowtio.progress import entry_point, log
 from fowtio.study.building.model import build
 from fowtio.study.hull.file import HullFile, read_hull
 from fowtio.study.site import Site, load_site
-from fowtio.study.study_file import Options
+from fowtio.study.study_file import Options, load
 from model.conventions import weight_stiffness
 from model.environment.metocean.bins import expected_sea
 from model.environment.metocean.contours import highest_sea, level_range, reliability_index
@@ -246,7 +246,7 @@ def new_study(
 def _tune_controller(study: Path) -> tuple[str, ...]:
     """Replace the gains in the DISCON.IN of a new study, and return the notes on them."""
     try:
-        tuning = tuned(build(study))
+        tuning = tuned(build(load(study)))
     except FowtioError as error:  # the study itself is still of use, and its run explains more
         return (f"the controller could not be tuned: {error}",)
     if tuning.after and (path := discon_path(tuning.model)):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
@@ -37,7 +37,7 @@ from fowtio.results.inputs import input_files, origin
 from model.describe import quantity
 from model.system.speed_loop import Margins
 
-_MODES = {"surge": "Surge", "pitch": "Pitch", "rotor_speed": "Rotor speed"}
+_MODES = {"surge": "Surge", "pitch": "Pitch", "rotor_speed": "Speed"}
 _NYQUIST = Axis(low=-2.2, high=2.2)
 
 
@@ -121,7 +121,7 @@ def _response_table(tuning: Tuning, trials: dict[str, Trial]) -> Table | None:
         for label, trial in trials.items()
     ]
     headings = columns(
-        "Load case | Controller | Tower-base DEL [MN m:.2f] | Maximum rotor speed [rpm]",
+        "Load case | Gains | Tower-base DEL [MN m:.2f] | Maximum speed [rpm]",
         "Blade pitch, std [deg:.2f] | Power, mean [MW:.3f] | Power, std [MW:.3f]",
     )
     table = Table(name="responses", title="Responses", columns=headings, rows=tuple(rows))
@@ -133,8 +133,8 @@ def _gain_table(trials: dict[str, Trial]) -> Table:
     names = ("PC_GS_KP", "PC_GS_KI", "Fl_Kp", "F_FlCornerFreq")
     return Table(
         name="gains",
-        title="Gains, the first entry of each",
-        columns=columns("Controller", *names),
+        title="First entries of the gains",
+        columns=columns("Gains", *names),
         rows=tuple((label, *(f"{g[n][0] + 0:.4g}" for n in names)) for label, g in gains.items()),
     )
 
@@ -230,8 +230,8 @@ def _trade_off_chart(tuning: Tuning) -> Chart:
     def markers(trials: list[Trial], label: str, **style) -> Curve:
         overspeed = np.array([trial.overspeed for trial in trials])
         fatigue = np.array([trial.fatigue for trial in trials]) / 1e6
-        return Curve(
-            x=overspeed, y=fatigue, label=label, **{"marker": "circle", "width": 6} | style
+        return replace(
+            Curve(x=overspeed, y=fatigue, label=label, marker="circle", width=6), **style
         )
 
     curves = [
@@ -297,7 +297,7 @@ def tuning_document(tuning: Tuning) -> Document:
             closing.append("The controller has no DISCON.IN; --json prints all gains.")
     elif not any(case.turbulence for case in tuning.cases):
         closing.append("A search needs a load case in turbulence near or above rated wind speed.")
-    margins = [_margin_table(label, trial) for label, trial in trials.items()]
+    margins = _margin_table(trials)
     changes = [_response_table(tuning, trials), _gain_table(trials)]
     alerts = list(tuning_alerts(tuning))
     data = {
@@ -308,7 +308,7 @@ def tuning_document(tuning: Tuning) -> Document:
         name="tuning",
         title=origin(model)["title"],
         alerts=alerts,
-        summary=[*margins, changes[0]],
+        summary=[margins, changes[0]],
         closing=closing,
         cover=Cover(
             kind="Tuning of the controller",
@@ -318,10 +318,10 @@ def tuning_document(tuning: Tuning) -> Document:
             inputs=input_files(model),
         ),
         sections=[
-            Section("Stability", [*margins, Figures(group="loop")]),
+            Section("Stability", [margins, Figures(group="loop")]),
             Section("Search", [Figures(group="search")]),
         ],
-        sheets=[("Margins", margins), ("Before and after", changes)],
+        sheets=[("Margins", [margins]), ("Before and after", changes)],
         drawings=partial(_drawings, tuning, trials),
         attachments=attachments,
         data=data

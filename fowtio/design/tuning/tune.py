@@ -24,6 +24,7 @@ from model.loads.fatigue import STEEL_EXPONENT
 from model.loads.statistics import Statistics
 from model.system.assemble import FreeFloater, natural_modes
 from model.system.speed_loop import Margins, SpeedLoop, speed_mode
+from model.turbine.control.controller import RotorController
 from model.turbine.control.tuning import GenericTuning
 
 _LOWEST_WIND = 1.1  # of the rated wind speed; nearer to it the blade pitch is mostly at its limit
@@ -125,7 +126,7 @@ class Tuning:
         return (self.after or self.before).model
 
     def shortfalls(self, trial: Trial) -> np.ndarray:
-        """Return by how much margin and overspeed (2,) miss their limits; negative if they don't."""
+        """Return by how much margin and overspeed (2,) miss their limits; negative if met."""
         overspeed = np.nan_to_num(trial.overspeed)
         return np.array([self.margin - trial.margin, overspeed - self.overspeed])
 
@@ -158,7 +159,7 @@ class _Evaluator:
 
     @property
     def pitch_frequency(self) -> float:
-        """That of the platform [rad/s] in the highest wind, where the controller shifts it least."""
+        """That of the platform [rad/s] in the highest wind, where the gains shift it least."""
         modes = self.points[-1].modes
         return dict(zip(modes.names, modes.frequency.tolist(), strict=True)).get("pitch", 0.0)
 
@@ -180,6 +181,7 @@ class _Evaluator:
         model, gains = self.model, self.gains(targets) if targets else {}
         for name, value in gains.items():
             model = model.with_value(name, value)
+        assert isinstance(model.controller, RotorController)
         results = analyse(model, self.cases, model.settings)
         speeds = [point.wind_speed for point in self.points]
         drags = [_drag_damping(results, speed) for speed in speeds]
@@ -224,7 +226,8 @@ def _search(evaluator: _Evaluator, limits: Tuning) -> list[Trial]:
 
     M. J. D. Powell, Advances in Optimization and Numerical Analysis, Kluwer, 1994, 51-67 (COBYLA).
     """
-    corner, trials = evaluator.pitch_frequency, []
+    trials: list[Trial] = []
+    corner = evaluator.pitch_frequency
     highest = _HIGHEST_FIRST_OMEGA / evaluator.model.time_scale
     omega = min(0.6 * corner or highest, highest)  # a faster loop undamps the platform pitch
 

@@ -52,7 +52,7 @@ class GenericTuning:
         return [getattr(point, name) for point in self._points]
 
     def _at(self, wind: np.ndarray | float, name: str) -> np.ndarray:
-        return np.interp(wind, self._values("wind_speed"), self._values(name))
+        return np.asarray(np.interp(wind, self._values("wind_speed"), self._values(name)))
 
     def schedule(self, frequency: float, damping_ratio: float) -> np.ndarray:
         """Return the proportional and the integral gains (2, g) of `PitchControl`.
