@@ -223,7 +223,7 @@ def test_a_copied_study_has_the_files_that_it_shares_with_other_examples(tmp_pat
 
 
 def test_a_study_needs_an_empty_folder_and_a_known_name(tmp_path):
-    with pytest.raises(FowtioError, match="there are oc4, oc4_files, oc3_fast7, oc3_spar"):
+    with pytest.raises(FowtioError, match="there are oc4, oc4_files, oc3_fast7, oc4_elastic"):
         start_study(tmp_path / "study", "oc5")
     (tmp_path / "file").write_text("")
     with pytest.raises(FowtioError, match="not empty"):

@@ -153,10 +153,17 @@ def subdyn_text(joints, members, sections, masses=(), reactions=0) -> str:
         units = " ".join("(-)" for _ in columns.split())
         return [f"{len(rows)}  {count} - number", columns, units, *numbered]
 
-    out = ["--- SubDyn ---", "made by the tests", "---- STRUCTURE JOINTS ----"]
+    out = [
+        "--- SubDyn ---",
+        "made by the tests",
+        "0  Nmodes",
+        "1  JDampings",
+        "---- STRUCTURE JOINTS ----",
+    ]
     out += table("NJoints", "JointID JointXss JointYss JointZss", joints)
     out += ["---- BASE REACTION JOINTS ----", f"{reactions}  NReact - number"]
-    out += ["---- INTERFACE JOINTS ----", "1  NInterf - number", "---- MEMBERS ----"]
+    out += ["---- INTERFACE JOINTS ----", "1  NInterf - number", "IJointID", "(-)", "2"]
+    out += ["---- MEMBERS ----"]
     names = "MemberID MJointID1 MJointID2 MPropSetID1 MPropSetID2 MType COSMID"
     out += table("NMembers", names, [(a, b, s, s, 1, -1) for a, b, s in members])
     out += ["---- CIRCULAR BEAMS ----"]

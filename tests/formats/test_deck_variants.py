@@ -343,7 +343,7 @@ def test_a_substructure_is_a_rigid_body(fst):
     matrix = [rigid_mass(b.mass, b.centre, b.inertia) for b in (after, before)]
     yaw = arm * (30**2 / 3 + (1 + 0.98**2) / 4) + column * (3**2 + 2.95**2) / 2 + 5e4 * 30**2
     assert (matrix[0] - matrix[1])[5, 5] == pytest.approx(yaw, rel=1e-6)
-    assert "CompSub" in [item.name for item in deck.not_modelled]
+    assert "CompSub" not in [item.name for item in deck.not_modelled]  # rigid in SubDyn too
     (fst.parent / "SubDyn.dat").write_text(text.replace("0  NReact", "4  NReact"))
     with pytest.raises(FormatError, match="NReact 0"):
         read_deck(fst)

@@ -18,6 +18,7 @@ VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 # Folder of the floater: its primary file, and the folder with its turbine's rotor and controller
 FLOATERS = {
     "oc4_deepcwind": ("oc4.fst", "oc4_deepcwind"),
+    "oc4_elastic": ("operating.fst", "oc4_deepcwind"),
     "oc3_spar": ("oc3.fst", "oc4_deepcwind"),
     "iti_barge": ("iti.fst", "oc4_deepcwind"),
     "mit_tlp": ("tlp.fst", "oc4_deepcwind"),
@@ -62,7 +63,8 @@ class Floater:
         source, rotor = VALIDATION / name / "input", VALIDATION / turbine / "input"
         shutil.copytree(source, folder, dirs_exist_ok=True, copy_function=shutil.copyfile)
         (folder / primary).rename(folder / "main.fst")
-        self.replace("ElastoDyn.dat", '"../..', f'"{VALIDATION.as_posix()}')
+        for file in ("main.fst", "ElastoDyn.dat"):
+            self.replace(file, '"../..', f'"{VALIDATION.as_posix()}')
         self.set("ElastoDyn.dat", GenDOF=True, TwSSDOF1=True)
         self.set("main.fst", CompInflow=1, CompAero=2, CompServo=1)
         self.set("main.fst", AeroFile=f'"{rotor}/AeroDyn.dat"', ServoFile=f'"{rotor}/ServoDyn.dat"')

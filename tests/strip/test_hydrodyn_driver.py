@@ -90,6 +90,7 @@ def test_drag_in_irregular_waves(tmp_path, name, with_qtf):
     flow, stiffness = current_at(deck, drag.position[:, 2]), 1e11
     system = SimpleNamespace(
         drag=drag,
+        hull=None,
         hydro=deck,
         doppler=(),
         quadratic_motion=np.eye(6),

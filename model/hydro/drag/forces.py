@@ -356,11 +356,11 @@ class DragCoefficients(Force):
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
         """Return the coefficients, which are evaluated once drag and moorings have converged."""
-        return _Coefficients(self.drag.linearise(position, excitation))
+        return _LinearisedCoefficients(self.drag.linearise(position, excitation))
 
 
 @dataclass(frozen=True, eq=False)
-class _Coefficients(LinearisedForce):
+class _LinearisedCoefficients(LinearisedForce):
     drag: LinearisedForce
     stage = 3
 
