@@ -9,7 +9,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import ERROR, WARNING, Alert
+from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
 from fowtio.design.tuning.tune import Trial, Tuning
@@ -157,15 +157,17 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
     trial = tuning.after or tuning.before
     low_margin, too_fast = tuning.shortfalls(trial) > 0
     if low_margin:
-        speed, margins = min(
-            zip(trial.wind_speeds, trial.margins, strict=True), key=lambda pair: pair[1].modulus
-        )
-        state = f"has a modulus margin of {trial.margin:.2f}" if margins.stable else "is unstable"
+        worst = int(np.argmin([margins.modulus[0] for margins in trial.margins]))
+        period = 2 * np.pi / trial.margins[worst].modulus[1]
+        state = f"has a modulus margin of {trial.margin:.2f}, at a period of {period:.0f} s"
+        if trial.margin < 0:
+            name, (omega, _) = min(trial.poles[worst].items(), key=lambda mode: mode[1][1])
+            state = f"is unstable in {name.replace('_', ' ')}, at {2 * np.pi / omega:.0f} s"
         yield Alert(
-            severity=WARNING if margins.stable else ERROR,
+            severity=WARNING,
             code="margin",
-            message=f"The speed loop {state} at {speed:g} m/s, at a period of "
-            f"{2 * np.pi / margins.modulus[1]:.0f} s. The required margin is {tuning.margin:g}.",
+            message=f"At {trial.wind_speeds[worst]:g} m/s the speed loop {state}. "
+            f"The required margin is {tuning.margin:g}.",
             remedy="The margin binds: no trial reaches it. Add damping to the mode of this period."
             if tuning.trials
             else "Lower the gains, or let fowtio tune search for them.",
