@@ -76,13 +76,13 @@ def deck_hydro(deck: Deck, path: Path | None = None, **options) -> HydroCoeffici
 
 
 def deck_bodies(deck: Deck, **options) -> tuple[PotentialBody, ...]:
-    """Return the potential-flow bodies of a deck that has several, each without the others."""
+    """Return the potential-flow bodies of a deck, each without the others."""
     hydrodyn = deck.hydrodyn
     assert hydrodyn is not None
     options |= {"density": deck.density, "gravity": deck.gravity, "depth": deck.depth}
     every = [(file, k) for file in hydrodyn.files for k in range(len(file.bodies))]
     bodies = []
-    for file, k in every if hydrodyn.potential_flow and len(every) > 1 else ():
+    for file, k in every if hydrodyn.potential_flow else ():
         body = file.bodies[k]
         alone = _of_file(replace(file, bodies=(body,)), hydrodyn.yaw, options, first=k + 1)
         hydro = _headings_turned(superposed([alone], file.waves.position[None]), hydrodyn.yaw)

@@ -45,14 +45,22 @@ def study_hull(
     if deck is None or hull is None:
         hull = _of_hull_file(study, structure)
     else:
-        bodies = () if study.hydro else deck_bodies(deck, **study.hydro_options)
-        hull = replace(hull, members=study_members(study, deck), bodies=bodies)
+        hull = replace(hull, members=study_members(study, deck))
     try:
-        _ = hull.frame.mesh
+        nodes = hull.frame.mesh.nodes
     except ValueError as error:
         text = f"The hull is rigid, because its frame cannot be solved: {error}."
         remedy = "Replace springs and cables by beams or rigid links, or set HullModes to 0."
         return None, [Alert(severity=WARNING, code="rigid_hull", message=text, remedy=remedy)]
+
+    if deck and deck.hull and not study.hydro:
+        # OpenFAST attaches a body to the node that is nearest to its reference point.
+        bodies = tuple(
+            body._replace(anchor=nodes[np.linalg.norm(nodes - body.anchor, axis=1).argmin()])
+            for body in deck_bodies(deck, **study.hydro_options)
+        )
+        if len(bodies) > 1 or not hull.is_estimated:
+            hull = replace(hull, bodies=bodies)
 
     wanted = {f"{number:g}" for number in study.options.member_loads}
     loads = [load for load in end_loads(hull.frame) if load.beam in wanted]
@@ -91,16 +99,17 @@ def _of_hull_file(study: Study, structure: TurbineStructure) -> ElasticHull:
 def _distribution_notes(hull: ElasticHull, deck: Deck | None) -> list[str | Alert]:
     """Say how the loads of one potential-flow body reach the members."""
     potential = deck is None or (deck.hydrodyn and deck.hydrodyn.potential_flow)
-    if hull.bodies or not potential:
+    if len(hull.bodies) > 1 or not potential:
         return []
     if hull.is_estimated:
         return [
             "the loads of the potential-flow body are distributed over the members by strip theory;"
             " on OC4 this changes σ of the section loads by -30 to +11 %"
         ]
+    place = "act on one node, as in OpenFAST" if hull.bodies else "follow the mass of the hull"
     text = (
-        "No members describe the potential-flow body, so its buoyancy and wave loads are"
-        " distributed as the mass is. The section loads of the hull are not usable."
+        f"No members describe the potential-flow body, so its buoyancy and wave loads {place}."
+        " The section loads of the hull are not usable."
     )
     remedy = "Add the members to HydroDyn with PropPot True."
     return [Alert(severity=WARNING, code="hull_loads", message=text, remedy=remedy)]
