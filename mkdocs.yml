@@ -85,6 +85,7 @@ nav:
       - Elastic hull and member loads: how-to/elastic_hull.md
       - Sweep design parameters: how-to/sweep.md
       - Optimisation: how-to/optimisation.md
+      - Tune the controller: how-to/tune.md
       - FMU for co-simulation: how-to/fmu.md
       - Run and couple the FMU in other programs: how-to/couple.md
       - Test a controller: how-to/controller.md
@@ -110,6 +111,7 @@ nav:
       - Optimisation methods and quantities: reference/optimisation_reference.md
       - Bundled studies: reference/reference_studies.md
       - Python interface: reference/python.md
+      - Upgrading from 0.4: reference/upgrading.md
       - Architecture: reference/architecture.md
   - Theory:
       - Equations of the model: theory/theory.md
@@ -127,6 +129,7 @@ nav:
       - One input at a time: validation/differential.md
       - Hydrodynamics and mooring: validation/validation_examples.md
       - Turbine and controller: validation/turbine_validation.md
+      - Controller tuning: validation/tuning.md
       - Coefficients against WAMIT: validation/coefficient_validation.md
       - Basin tests: validation/basin.md
       - Source thesis: validation/source_results.md

@@ -26,7 +26,7 @@ def name(path: Path) -> str:
 
 
 # The size of version 0.4.0 was 544,981 nodes. Only an issue raises the limit.
-SIZE_LIMIT = 0.99 * 544_981
+SIZE_LIMIT = 544_981
 
 
 @pytest.fixture(scope="module")

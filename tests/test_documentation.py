@@ -41,11 +41,12 @@ SLOW_COMMANDS = (
     r"^(loads|statespace|modes main|validate validation|contour .*--study)",
     r"^(run (study|spar|lin)/|simulate study/|fmu (my_study/oc4_operating|.*--check))",
     r"^(bem|linearise|mbc|openfast (?!main))",
-    r"^(fmu validation/|simulate turbine\.fmu)",
+    r"^(fmu validation/|simulate (turbine|curtailed)\.fmu|tune .*--margin)",
 )
 SHORTER = {  # options that are appended to a command; they override those of the page
     r"^(run|validate|simulate) ": "--no-figures",
     r"--jobs": "--jobs 1",
+    r"^init (?!my_spar).*--hull": "--no-tune",
     r"^linearise": "--wind-speeds 0,18 --azimuths 2",
     r"^openfast (?!main)": "--input-only",
 }

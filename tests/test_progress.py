@@ -12,7 +12,7 @@ from fowtio.results.explorer.page import write_explorer
 
 AT_TOP_LEVEL = (
     "build analyse run_study new_study compare validate write_results "
-    "contour_study fatigue_study optimise_study export_fmu"
+    "contour_study fatigue_study optimise_study export_fmu tune"
 )
 WITH_PROGRESS = [*(getattr(fowtio, n) for n in AT_TOP_LEVEL.split()), write_explorer, check_fmu]
 

@@ -60,6 +60,7 @@ def calls(oc4_folder, oc4, tmp_path_factory):
         "start_study": ((folder / "start", "nothing"), {}, fowtio.FowtioError),
         "state_space": ((small, "nothing"), {}, fowtio.FowtioError),
         "sweep": ((small, oc4.cases, {}), {}, fowtio.FowtioError),
+        "tune": ((small,), {}, fowtio.FowtioError),
         "validate": ((oc4, oc4.model.source.study.references[0]), {"series": []}, ValueError),
         "write_results": ((small, folder), {}, TypeError),
     }

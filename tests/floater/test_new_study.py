@@ -45,6 +45,7 @@ def made(tmp_path_factory):
             folder / kind,
             depth=depth,
             turbine=TURBINES.get(kind, "nrel5mw"),
+            tune=False,
         )
         for kind, depth in DEPTHS.items()
     }
@@ -112,7 +113,9 @@ def test_the_deck_gives_the_periods_and_statistics_of_its_model(made, kind):
 def test_the_deck_has_the_turbine_of_its_model(tmp_path, name):
     """`read_turbine` reads single files, and assumes what the rest of an exported deck says."""
     write_examples(tmp_path)
-    new = new_study(tmp_path / "semi_pontoons.toml", tmp_path / "study", turbine=name, depth=200.0)
+    new = new_study(
+        tmp_path / "semi_pontoons.toml", tmp_path / "study", turbine=name, depth=200.0, tune=False
+    )
     direct, read = new.model(), fowtio.build(new.study)
     parts = ("nacelle", "rotor", "blade", "drivetrain", "yaw_bearing", "aerodynamics", "dampers")
     conditions = ("dofs", "standstill", "locked_offset", "air_density", "shear", "options")
@@ -236,11 +239,11 @@ def test_legs_of_a_spar_keep_roll_stable_in_wind(tmp_path):
     """
     file = tmp_path / "slim.toml"
     file.write_text(SLIM)
-    new = new_study(file, tmp_path / "study", turbine="iea15mw", depth=280.0)
+    new = new_study(file, tmp_path / "study", turbine="iea15mw", depth=280.0, tune=False)
     modes = assemble_study(fowtio.load(new.study), speeds=(10.5,)).points[0].modes
     assert modes.damping_ratio[modes.names.index("roll")] > 0
     file.write_text(SLIM + "delta = 100.0")
-    short = new_study(file, tmp_path / "short", turbine="iea15mw", depth=280.0)
+    short = new_study(file, tmp_path / "short", turbine="iea15mw", depth=280.0, tune=False)
     (note,) = set(short.notes) - set(new.notes)
     assert f"unstable with legs (delta) of 100 m; {new.legs:g} m suffice" in note
 

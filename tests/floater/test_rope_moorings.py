@@ -43,7 +43,7 @@ def surge_under(mooring, load):
 def new(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp("ropes")
     path = hull_file(folder, request.param)
-    return fowtio.new_study(path, folder / "study", depth=DEPTHS[request.param])
+    return fowtio.new_study(path, folder / "study", depth=DEPTHS[request.param], tune=False)
 
 
 def test_the_proposal_meets_its_criteria(new):

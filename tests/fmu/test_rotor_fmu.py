@@ -119,6 +119,55 @@ def test_pitch_and_torque_from_outside(rotor, tmp_path):
     assert speed[-1] - speed[0] == pytest.approx(np.trapezoid(change, dx=0.05), abs=1e-6)
 
 
+@pytest.mark.parametrize(
+    ("commands", "output", "expected"),
+    [
+        ({"Generator.PowerCommand": 3e6}, "Generator.Power", 3e6),
+        ({"Generator.PowerCommand": 0.0}, "Generator.Torque", 0.0),
+        (
+            {"Generator.TorqueCommand": 25e3, "Generator.PowerCommand": 1e6},
+            "Generator.Torque",
+            25e3,
+        ),
+    ],
+)
+def test_a_command_holds_while_the_controller_keeps_the_speed(
+    rotor, tmp_path, commands, output, expected
+):
+    """The command lasts from 20 to 220 s; afterwards the controller returns to its own torque."""
+    path = _rotor_fmu(rotor, tmp_path / "rotor.fmu", controller=True)
+    t = np.arange(5001) * CONTROL_STEP
+    inputs = {name: np.where((t >= 20) & (t < 220), x, -1.0) for name, x in commands.items()}
+    names = [output, "Rotor.Speed", "Rotor.BladePitch"]
+    with Runner(path) as runner:
+        found = runner.run(len(t) - 1, CONTROL_STEP, {"Wind.Speed": WIND, **inputs}, names)
+    # The torque is held over a step, in which the speed changes by ΔQ h / (J Ω) = 0.3 %.
+    assert found[(t > 20.15) & (t < 220), 0] == pytest.approx(expected, rel=4e-3, abs=1e-6)
+    before, commanded, after = found[[190, 2190, 5000]]
+    assert commanded[1] == pytest.approx(rotor.controller.pitch.speed, rel=1e-3)
+    assert commanded[2] > before[2] + np.radians(1.0)
+    assert after == pytest.approx(before, rel=2e-3)
+
+
+@pytest.mark.extended
+def test_the_shaft_torque_after_a_step_of_the_generator_torque(oc4_folder, tmp_path):
+    """Two inertias on a spring, with the data of NREL/TP-500-38060: 1.7 Hz with flexible blades."""
+    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    case = replace(model.source.load_cases[2], turbulence=None)
+    exported = export_fmu(fowtio.analyse(model, [case]), tmp_path, inputs=["wind"])
+    t, names = np.arange(12001) * 0.01, ["Drivetrain.ShaftTorque", "Generator.Speed"]
+    command = {"Generator.TorqueCommand": np.where(t < 10, -1.0, 30e3)}
+    with Runner(exported.files["2.0"]) as runner:
+        shaft, speed = runner.run(len(t) - 1, 0.01, command, names, STEADY).T
+    assert shaft[[900, -1]] == pytest.approx([97 * 43093.55, 97 * 30e3], rel=0.005)
+    # What the generator does not take of the shaft torque accelerates it.
+    swinging = (t > 10.1) & (t < 14)
+    excess = shaft - 97 * 30e3 - 97 * 534.116 * np.gradient(speed, t)
+    assert excess[swinging].std() < 0.05 * shaft[swinging].std()
+    spectrum = np.abs(np.fft.rfft(np.diff(shaft[swinging]), 10_000))
+    assert 0.01 * spectrum.argmax() == pytest.approx(1.7, abs=0.1)
+
+
 def test_the_wind_measured_at_the_hub(rotor, tmp_path):
     """A sine on the mean wind: at the rotor with gain and phase of the filter, about the same
     mean.

@@ -100,7 +100,9 @@ def test_a_very_stiff_frame_gives_the_rigid_results(model):
 def spar(tmp_path_factory):
     """The study of a hull file, with the frame of its members."""
     folder = tmp_path_factory.mktemp("spar") / "study"
-    made = fowtio.new_study(CASE.parent / "sites" / "spar_15mw.toml", folder, turbine="iea15mw")
+    made = fowtio.new_study(
+        CASE.parent / "sites" / "spar_15mw.toml", folder, turbine="iea15mw", tune=False
+    )
     study = replace(fowtio.load(made.study), hull=folder / "hull.toml")
     return fowtio.build(with_options(study, hull_modes=15, member_loads=(1,)))
 

@@ -157,7 +157,7 @@ def test_feedback_adds_pitch_in_proportion_to_the_velocity_of_the_nacelle():
     feedback = MotionFeedback(
         rotational=False, wind=np.zeros(1), gain=np.array([0.01]), filter=low_pass(0)
     )
-    with_it, without = rotor(feedback=(feedback,)), rotor()
+    with_it, without = rotor(floating=feedback), rotor()
     omega = np.array([8.0])  # rad/s, where the speed loop hardly acts
     change = closed_loop(with_it, 18.0)(omega) - closed_loop(without, 18.0)(omega)
     assert change[0, 1, 1] == pytest.approx(0.01, rel=0.1)

@@ -3,7 +3,7 @@
 gains DATA       the schedules against those that ROSCO ships; DATA has the folders iea15 and nrel5
 speed            processor time of the margins and of `fowtio run`
 critical DIR     the platform pitch in OpenFAST below and above the critical gain; five minutes
-tuned DIR        OpenFAST with the given and with the tuned controller; half an hour
+tuned DIR        OpenFAST with the given and with the tuned controller; an hour
 focal DATA DIR   the first test of FOCAL's campaign 4, measured and in both programs; half an hour
 """
 
@@ -128,7 +128,10 @@ def _fitted_pole(series: pd.Series, guess: float) -> complex:
 def critical(folder: str) -> pd.DataFrame:
     """Return the pitch mode in still water, with the PI gains at parts of their critical value."""
     still = fowtio.SeaState(kind="still")
-    cases = [fowtio.LoadCase(name=f"w{wind}", wind_speed=wind, sea=still) for wind in (13, 15)]
+    cases = [
+        fowtio.LoadCase(name=f"w{wind}", wind_speed=wind, turbulence=None, sea=still)
+        for wind in (13, 15)
+    ]
     study = replace(fowtio.load(STUDY), cases=tuple(cases))
     model, rows = fowtio.build(study), {}
     for case in cases:
@@ -173,6 +176,10 @@ def tuned(folder: str) -> pd.DataFrame:
     return pd.DataFrame(rows).T.sort_index(level=0, sort_remaining=False)
 
 
+def _set_aerofoil_model(model: int, folder: Path) -> None:
+    _set_inputs(folder / "Aero.dat", UA_Mod=model)
+
+
 def _mean_and_amplitude(series: pd.Series) -> np.ndarray:
     phase = 2 * np.pi / FOCAL_PERIOD * series.index.to_numpy()
     basis = np.column_stack([np.ones_like(phase), np.cos(phase), np.sin(phase)])
@@ -190,9 +197,9 @@ def focal(data: str, folder: str) -> pd.DataFrame:
         "measured": [_mean_and_amplitude(measured.loc[a:b]) for a, b in FOCAL_WINDOWS.values()],
         "fowtio": [np.degrees([each.mean, np.sqrt(2) * each.std]) for each in pitch.values()],
     }
-    plan = Plan(cases=list(FOCAL_WINDOWS), duration=269.0, transient=269.0)
+    plan = Plan(cases=list(FOCAL_WINDOWS), duration=10 * FOCAL_PERIOD, transient=20 * FOCAL_PERIOD)
     for model in (5, 0):
-        change = lambda run, model=model: _set_inputs(run / "Aero.dat", UA_Mod=model)  # noqa: E731
+        change = partial(_set_aerofoil_model, model)
         records = _openfast(study, Path(folder, f"ua{model}"), plan, change).values()
         rows[f"OpenFAST, UA_Mod {model}"] = [_mean_and_amplitude(r["PtfmPitch"]) for r in records]
     names = pd.MultiIndex.from_product([FOCAL_WINDOWS, ["mean", "amplitude"]])

@@ -73,6 +73,7 @@ OF_COMMANDS = {
         ["modes validation/scorecard/semi_15mw/main.fst --wind-speeds 0,4:24:2"],
         "campbell.png",
     ),
+    "tune": (["tune my_study/oc4_operating.fowt --margin 0.2 --overspeed 1.2"], "trade_off.png"),
     "explore": (["run my_study/oc4.fowt --explore"], "explorer.html"),
     "farms": (["run validation/shared_mooring/pair.fowt"], "plan_*.png"),
     "optimisation": (["optimise tuscany"], "hulls.png"),

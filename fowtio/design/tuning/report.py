@@ -101,8 +101,9 @@ def _margin_table(trials: dict[str, Trial]) -> Table:
             "Gain margin [-:.2f] | Phase margin [deg:.0f] | Modulus margin [-:.2f]",
         ),
         rows=tuple(rows),
-        note="The gain margin is the nearest factor on PC_GS_KP and PC_GS_KI at which the"
-        " stability changes. A negative modulus or phase margin means that the loop is unstable.",
+        note="Speed is the mode of the rotor speed. The gain margin is the nearest factor on"
+        " PC_GS_KP and PC_GS_KI at which the stability changes. A negative modulus or phase margin"
+        " means that the loop is unstable.",
     )
 
 

@@ -1,0 +1,87 @@
+"""Gains under ROSCO's names: their tuning, their change in Python, and the written file."""
+
+import os
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.formats.openfast.discon import read_discon, with_gains
+from validation.scripts import controller_tuning
+
+
+@pytest.fixture(scope="module")
+def model(oc4_folder):
+    return fowtio.build(oc4_folder / "input" / "operating.fst")
+
+
+@pytest.mark.skipif("FOWTIO_EXTERNAL" not in os.environ, reason="FOWTIO_EXTERNAL is not set")
+def test_the_schedules_that_rosco_ships():
+    """The toolbox differentiates the rotor table on its grid, and fowtio a spline through it."""
+    found = controller_tuning.gains(
+        Path(os.environ["FOWTIO_EXTERNAL"]).parent / "controller_tuning"
+    )
+    assert (found[["PC_GS_KP [%]", "PC_GS_KI [%]"]] < 5).all(axis=None)
+    assert found.loc["iea15", "Fl_Kp [s]"] == pytest.approx(-9.1984, rel=0.05)
+
+
+def test_the_gains_are_those_of_the_file(model):
+    gains = model.gains
+    assert (gains["PC_GS_KP"][0], gains["PC_GS_KI"][0]) == pytest.approx((-4.13359e-3, -5.90512e-4))
+    assert not gains["Fl_Kp"].any()
+
+
+@pytest.mark.parametrize("ending", [b"\n", b"\r\n"])
+def test_a_gain_in_python_is_the_same_gain_in_the_file(model, oc4_folder, tmp_path, ending):
+    given = tmp_path / "given.IN"
+    given.write_bytes(
+        b"! 5 \xb0 of Latin-1"
+        + ending
+        + (oc4_folder / "input" / "DISCON.IN").read_bytes().replace(b"\n", ending)
+    )
+    gains = {"PC_GS_KI": 0.5 * model.gains["PC_GS_KI"], "Fl_Kp": -6.0, "F_FlCornerFreq": [0.2, 1]}
+    (tmp_path / "DISCON.IN").write_bytes(written := with_gains(given, gains))
+    for name, value in gains.items():
+        model = model.with_value(name, value)
+    own, read = model.controller, read_discon(tmp_path / "DISCON.IN").controller
+    assert own.pitch.integral == pytest.approx(read.pitch.integral, rel=1e-5)  # six digits
+    for name in ("rotational", "gain", "corner"):
+        assert getattr(own.floating, name) == pytest.approx(getattr(read.floating, name))
+    assert own.floating.filter.denominator == pytest.approx(read.floating.filter.denominator)
+    changed = set(given.read_bytes().split(ending)) - set(written.split(ending))
+    assert {line.split(b"!")[1].split()[0] for line in changed} == {b"PC_GS_KI", b"Fl_Mode"}
+
+
+def test_a_model_without_a_controller_has_no_gains(oc4):
+    assert oc4.model.gains == {}
+    with pytest.raises(fowtio.ModelError, match="no such controller"):
+        oc4.model.scaled("PC_GS_KP", 2.0)
+    with pytest.raises(fowtio.ModelError, match="no controller to tune"):
+        fowtio.tune(oc4.model)
+
+
+@pytest.mark.parametrize(
+    ("arguments", "message"),
+    [
+        ({"omega": 0.2}, "both omega and zeta"),
+        ({"feedback": 0.0}, "both omega and zeta"),
+        ({"omega": -0.2, "zeta": 1.0}, "omega is -0.2"),
+        ({"omega": 0.2, "zeta": np.nan}, "zeta is nan"),
+        ({"overspeed": 0.2}, "overspeed"),
+    ],
+)
+def test_wrong_targets(model, arguments, message):
+    with pytest.raises(fowtio.ModelError, match=message):
+        fowtio.tune(model, **arguments)
+
+
+@pytest.mark.extended
+def test_on_a_fixed_foundation_the_rotor_speed_has_the_targets(model):
+    """The schedule fits the sensitivities of the table by straight lines, and omits the filters."""
+    study = model.source.study
+    fixed = fowtio.build(replace(study, dofs=("heave",)))
+    tuned = fowtio.tune(fixed, omega=0.2, zeta=0.9, wind_speeds=[18.0, 22.0]).after
+    for poles in tuned.poles:
+        assert poles["rotor_speed"] == pytest.approx((0.2, 0.9), rel=0.15)
