@@ -120,7 +120,7 @@ def optimise_command(
 @presented
 def tune(
     study: CASE,
-    out: Annotated[Path | None, folder_option("results/NAME_tuning")] = None,
+    out: Annotated[Path | None, folder_option("results/NAME_tuning or NAME_margins")] = None,
     search: Annotated[bool, option("search for gains; otherwise show only the margins")] = True,
     omega: Annotated[float | None, option("frequency of the rotor speed [rad/s]")] = None,
     zeta: Annotated[float | None, option("damping ratio of the rotor speed")] = None,
@@ -165,5 +165,6 @@ def tune(
         wind_speeds=number_list(wind_speeds),
         cases=case or (),
     )
-    folder = output_folder(out, f"{study.stem}_tuning")
+    # A check of the margins must not replace the folder with the gains of an earlier search.
+    folder = output_folder(out, f"{study.stem}_{'tuning' if tuning.after else 'margins'}")
     return write_document(tuning_document(tuning), folder, figures=figures, images=images)

@@ -265,6 +265,8 @@ def equivalent_winds(
         np.interp(records.omega, rotor.omega, gain[THRUST])[:, None].astype(np.complex64)
         for gain in (rotor.to_relative_wind, rotor.to_wind)
     )
+    if not np.isfinite(whole).all():
+        raise ValueError("it diverges")
     return linear / whole * records.wind, 1 / whole * thrust
 
 

@@ -22,8 +22,10 @@ from model.dynamics.modes import Modes
 from model.system.assemble import FreeFloater, MeanPosition, System
 from model.turbine.control.tangent import SENSED, TangentRotor
 
-# Over the frequency scale of the hull. The steps of 1.2 % resolve a surge damping of about 1 %.
-_FREQUENCIES = np.geomspace(0.005, 30.0, 720)
+_FREQUENCIES = np.geomspace(0.005, 120.0, 360)  # over the frequency scale of the hull
+_REFINEMENTS, _LARGEST_TURN = 5, 0.3  # the latter in rad, between neighbouring frequencies
+_RESTING = 1e-6  # rad/s
+_NEARLY_REAL = 0.3  # imaginary part of a pole over its magnitude
 _SAME_POLE = 0.03  # relative distance between a natural mode and its pole in one state matrix
 
 
@@ -86,40 +88,55 @@ class SpeedLoop:
     """The floater and its rotor at a steady operating point, for any controller and any drag."""
 
     def __init__(self, system: System, mean: MeanPosition, tangent: TangentRotor):
-        self.omega = system.hydro.frequency_scale * _FREQUENCIES
-        floater = FreeFloater(system, mean)
-        self._dofs = floater.dofs
-        self._impedance = np.add(*floater.impedances(self.omega))[:, : len(floater.dofs)]
-        position, velocity = reindex(system.sensed, system.dofs, floater.dofs)
-        self._sensed = position + 1j * self.omega[:, None, None] * velocity
-        self._rotor = tangent.loop(closed=False)(self.omega)
+        self._floater = FreeFloater(system, mean)
+        self._rotor = tangent.loop(closed=False)
+        self._sensed = reindex(system.sensed, system.dofs, self._floater.dofs)
 
-    def plant(self, drag_damping: NDArray) -> NDArray:
-        """Return the `MEASURED` (n, 4, 2) per unit of `CONTROLS`, with a drag damping (6, 6)."""
-        by_motion, by_signals = np.split(self._impedance, [len(self._dofs)], axis=2)
-        drag = 1j * self.omega[:, None, None] * platform_matrix(self._dofs, drag_damping)
-        sensed = -self._sensed @ np.linalg.solve(by_motion + drag, by_signals)
-        by_sensed, by_controls = np.split(self._rotor, [len(SENSED)], axis=2)
-        signals = np.linalg.solve(np.eye(sensed.shape[2]) - by_sensed @ sensed, by_controls)
+    def plant(self, omega: NDArray, drag_damping: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the `MEASURED` (n, 4, 2) per unit of `CONTROLS`, with a drag damping (6, 6).
+
+        The second result (n,) is the phase factor of the determinant, whose zeros are the poles.
+        """
+        dofs, s = self._floater.dofs, 1j * omega[:, None, None]
+        impedance = np.add(*self._floater.impedances(omega))[:, : len(dofs)]
+        by_motion, by_signals = np.split(impedance, [len(dofs)], axis=2)
+        by_motion = by_motion + s * platform_matrix(dofs, drag_damping)
+        sensed = -(self._sensed[0] + s * self._sensed[1]) @ np.linalg.solve(by_motion, by_signals)
+        by_sensed, by_controls = np.split(self._rotor(omega), [len(SENSED)], axis=2)
+        coupling = np.eye(sensed.shape[2]) - by_sensed @ sensed
+        signals = np.linalg.solve(coupling, by_controls)
         sensors, slip = np.split(sensed @ signals, [-1], axis=1)
-        return np.concatenate([signals[:, :1] + slip, sensors], axis=1)
+        determinant = np.linalg.slogdet(by_motion).sign * np.linalg.slogdet(coupling).sign
+        return np.concatenate([signals[:, :1] + slip, sensors], axis=1), determinant
 
     def margins(self, controller: Block, drag_damping: NDArray) -> Margins:
         """Return those of a controller from the `MEASURED` to the `CONTROLS`."""
-        plant, gains = self.plant(drag_damping), controller(self.omega)
-        closed = np.linalg.det(np.eye(2) - gains @ plant)
-        gains[:, 0, 0] = 0.0
-        broken = np.linalg.det(np.eye(2) - gains @ plant)
-        # An integrator lets the phase begin at -90°. Each unstable pair of poles then takes a turn.
-        phase = np.unwrap(np.angle(closed))
-        return Margins(omega=self.omega, gain=closed / broken - 1, stable=abs(phase[-1]) < np.pi)
+        added = self._floater.system.hydro.frequency_scale * _FREQUENCIES
+        omega, values = np.empty(0), np.empty((3, 0))
+        # However narrow a resonance is, the phase of a determinant turns there.
+        for _ in range(_REFINEMENTS):
+            (plant, of_plant), gains = self.plant(added, drag_damping), controller(added)
+            closed = np.linalg.det(np.eye(2) - gains @ plant)
+            gains[:, 0, 0] = 0.0
+            broken = np.linalg.det(np.eye(2) - gains @ plant)
+            omega, order = np.unique(np.append(omega, added), return_index=True)
+            values = np.hstack([values, [closed, broken, of_plant]])[:, order]
+            turns = np.angle(values[:, 1:] / values[:, :-1])
+            coarse = np.abs(turns).max(axis=0) > _LARGEST_TURN
+            if not coarse.any():
+                break
+            added = np.linspace(omega[:-1][coarse], omega[1:][coarse], 9)[1:-1].ravel()
+        # An integrator adds a quarter of a turn, and each unstable pole takes half a turn.
+        stable = turns[0].sum() > -np.pi / 4
+        return Margins(omega=omega, gain=values[0] / values[1] - 1, stable=bool(stable))
 
 
 def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
     """Return the frequency [rad/s] and the damping ratio of the mode of the rotor speed.
 
     Beside the natural modes, it has the pole in which the pitch integrator participates most. If
-    that is real, the pole of the rotor speed completes it, and the damping ratio exceeds 1.
+    that is real, the pole of the rotor speed completes it, and the damping ratio exceeds 1. An
+    unstable pole is returned alone.
     """
     rotor = floater.system.rotor.states if floater.system.rotor else None
     assert rotor is not None
@@ -130,9 +147,12 @@ def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
     known = modes.frequency * (np.sqrt(modes.damping_ratio**2 - 1 + 0j) - modes.damping_ratio)
     is_known = np.abs(poles[:, None] / known - 1).min(axis=1) < _SAME_POLE
     by_state = dict(zip(rotor.states, np.where(is_known, 0.0, share), strict=True))
-    of_speed = poles[by_state["rotor_speed"].argmax()]
-    first = poles[by_state.get("pitch_integrator", by_state["rotor_speed"]).argmax()]
+    slow, fast = (poles[by_state[name].argmax()] for name in ("pitch_integrator", "rotor_speed"))
+    if abs(slow) < _RESTING:  # near rated wind speed the integrator can be at its limit
+        slow = fast
+    pole = fast if fast.real > 0 else slow
+    if pole.real > 0 or abs(pole.imag) > _NEARLY_REAL * abs(pole):
+        return float(abs(pole)), float(-pole.real / abs(pole))
     # With high gains, the fast pole joins that of the speed filter and becomes complex.
-    second = first.conjugate() if first.imag else np.copysign(abs(of_speed), of_speed.real)
-    frequency = float(np.sqrt(abs(first * second)))
-    return frequency, float(-(first + second).real / (2 * frequency))
+    frequency = float(np.sqrt(abs(slow * fast)))
+    return frequency, float((abs(slow) + abs(fast)) / (2 * frequency))

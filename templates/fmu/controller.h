@@ -53,7 +53,7 @@ typedef struct {
     fw_feedback *feedback;
     fw_table known_torque;
     const double *start; /* (states, points) */
-    const int *command;  /* columns of the commands of torque and power */
+    const int *command;  /* columns of the mode, and of the commands of torque and power */
 } fw_controller;
 
 static void fw_load_filter(fw_file *f, const char *group, int states, fw_filter *filter)
@@ -77,7 +77,7 @@ static void fw_load_controller(fw_file *f, int columns, int points, fw_controlle
     int k;
     c->states = fw_length(f, "control.start", 0, C_FILTERS);
     c->start = fw_array(f, "control.start", 2, c->states, points);
-    c->command = fw_indices(f, "control.command", 2, 0, columns);
+    c->command = fw_indices(f, "control.command", 3, 0, columns);
     c->old = fw_allocate(f, (size_t)c->states, sizeof *c->old);
 #define FW_NUMBER(member) c->member = fw_real(f, "control." #member);
 #define FW_CHOICE(member) c->member = fw_index(f, "control." #member, 0, NO_TORQUE + 1);
@@ -194,14 +194,14 @@ static double fw_control_pitch(const fw_controller *c, const double *old, double
     return fw_limit(wanted, old[C_PITCH] - c->step * c->pitch_rate, old[C_PITCH] + c->step * c->pitch_rate);
 }
 
-/* The torque on the slow shaft that the commands in the columns ask for, at a rotor speed; negative without one.
+/* The torque on the slow shaft that the commands in the columns ask for, at a rotor speed; negative in mode 0.
    A generator at rest has no torque, and a power command does not raise it beyond the controller's maximum. */
 static double fw_commanded_torque(const fw_controller *c, const double *column, double gear_ratio, double speed)
 {
-    const double torque = column[c->command[0]], power = column[c->command[1]];
-    if (torque < 0.0 && power < 0.0) return -1.0;
+    const double mode = column[c->command[0]], torque = column[c->command[1]], power = column[c->command[2]];
+    if (mode < 0.5) return -1.0;
     if (speed <= 0.0) return 0.0;
-    return torque >= 0.0 ? torque * gear_ratio : fmin(power / (c->efficiency * speed), c->torque_highest);
+    return fmax(mode < 1.5 ? torque * gear_ratio : fmin(power / (c->efficiency * speed), c->torque_highest), 0.0);
 }
 
 /* One call: rotor speed, wind over the rotor, velocity of the nacelle downwind, its pitch rate, and fw_commanded_torque. */

@@ -287,17 +287,22 @@ static void fw_turn_rotor(const fw_model *m, fw_moment *p)
     const fw_rotor *r = &m->d.rotor;
     const double speed = fw_extra(m, X_SPEED), wake[2] = {fw_extra(m, X_WAKE), fw_extra(m, X_WAKE + 1)};
     const int inside = m->d.controller.states > 0;
+    const double command = inside ? fw_commanded_torque(&m->d.controller, p->column, r->gear_ratio, speed) : -1.0;
+    const double *low = m->d.point[m->v->point].start, *high = m->d.point[fw_last_point(m)].start;
+    const double mean_torque = fw_blend(low[r->column[ROTOR_TORQUE]], high[r->column[ROTOR_TORQUE]], m->v->weight);
     double wind = fmax(fw_relative_wind(m, p), FW_MINIMUM_WIND), value[ROTOR_COLUMNS], ratio, pressure;
     int k;
     value[ROTOR_PITCH] = inside ? m->control[C_PITCH] : p->column[r->column[ROTOR_PITCH]];
     value[ROTOR_TORQUE] = inside ? m->control[C_TORQUE] / r->gear_ratio : p->column[r->column[ROTOR_TORQUE]];
+    if (command >= 0.0) value[ROTOR_TORQUE] = command / r->gear_ratio;
     if (r->has_wake) wind = fw_equivalent_wind(r, speed, wind, value[ROTOR_PITCH], wake, p->rate + X_WAKE);
     ratio = speed * r->radius / wind, pressure = r->pressure_area * wind * wind;
     value[ROTOR_THRUST] = fw_scheduled(m, r->factors, FACTOR_THRUST) * fw_coefficient(&r->thrust, ratio, value[ROTOR_PITCH]) * pressure;
     value[ROTOR_MOMENT] = fw_coefficient(&r->torque, ratio, value[ROTOR_PITCH]) * pressure * r->radius;
     value[ROTOR_SPEED] = speed;
     value[ROTOR_GENERATOR] = (speed + p->sensed[SENSED_SLIP]) * r->gear_ratio;
-    value[ROTOR_POWER] = value[ROTOR_TORQUE] * speed * r->gear_ratio * r->efficiency;
+    /* The linear model adds the power of the mean torque on the generator's slip. */
+    value[ROTOR_POWER] = r->efficiency * (value[ROTOR_TORQUE] * value[ROTOR_GENERATOR] - mean_torque * p->sensed[SENSED_SLIP] * r->gear_ratio);
     value[ROTOR_AZIMUTH] = fw_extra(m, X_AZIMUTH) - FW_TURN * floor(fw_extra(m, X_AZIMUTH) / FW_TURN);
     for (k = 0; k < ROTOR_COLUMNS; k++) p->column[r->column[k]] = value[k];
     if (r->sensed_column >= 0) p->column[r->sensed_column] = p->sensed[SENSED_WIND];
@@ -347,18 +352,15 @@ static int fw_moving(const fw_model *m)
     return fw_coupled(m) || fw_sea_acts(m) || fw_intensities(m, gain) || (m->d.periodic.harmonics && fw_parameter(m, P_PERIODIC) != 0.0);
 }
 
-/* Call the controller when its time has come. A command of torque or power acts at once. */
+/* Call the controller when its time has come. */
 static void fw_call_controller(fw_model *m, double t, const fw_moment *p)
 {
     const fw_controller *c = &m->d.controller;
     const double *sensed = p->sensed;
-    double command;
-    if (!c->states) return;
-    command = fw_commanded_torque(c, p->column, m->d.rotor.gear_ratio, fw_extra(m, X_SPEED));
-    if (command >= 0.0) m->control[C_TORQUE] = command;
-    if (t < m->v->control_time - 0.5 * m->v->step) return;
+    if (!c->states || t < m->v->control_time - 0.5 * m->v->step) return;
     fw_control(c, m->control, fw_extra(m, X_SPEED) + sensed[SENSED_SLIP], fw_relative_wind(m, p) + sensed[SENSED_VELOCITY],
-               sensed[SENSED_VELOCITY], sensed[SENSED_PITCH_RATE], command);
+               sensed[SENSED_VELOCITY], sensed[SENSED_PITCH_RATE],
+               fw_commanded_torque(c, p->column, m->d.rotor.gear_ratio, fw_extra(m, X_SPEED)));
     m->v->control_time = fmax(m->v->control_time, t - c->step) + c->step;
 }
 

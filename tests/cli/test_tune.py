@@ -53,3 +53,4 @@ def test_the_gains_of_a_land_turbine_make_the_platform_pitch_unstable(cli, study
     result = cli("tune", study.parent / "input" / "operating.fst", *options, "-o", tmp_path)
     assert result.code == 3
     assert "At 13 m/s the speed loop is unstable in pitch" in result.out
+    assert "To use the gains" not in result.out

@@ -120,29 +120,28 @@ def test_pitch_and_torque_from_outside(rotor, tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("commands", "output", "expected"),
+    ("mode", "power", "output", "expected"),
     [
-        ({"Generator.PowerCommand": 3e6}, "Generator.Power", 3e6),
-        ({"Generator.PowerCommand": 0.0}, "Generator.Torque", 0.0),
-        (
-            {"Generator.TorqueCommand": 25e3, "Generator.PowerCommand": 1e6},
-            "Generator.Torque",
-            25e3,
-        ),
+        (2, 3e6, "Generator.Power", 3e6),
+        (2, 0.0, "Generator.Torque", 0.0),
+        (1, 3e6, "Generator.Torque", 25e3),
     ],
 )
 def test_a_command_holds_while_the_controller_keeps_the_speed(
-    rotor, tmp_path, commands, output, expected
+    rotor, tmp_path, mode, power, output, expected
 ):
     """The command lasts from 20 to 220 s; afterwards the controller returns to its own torque."""
     path = _rotor_fmu(rotor, tmp_path / "rotor.fmu", controller=True)
     t = np.arange(5001) * CONTROL_STEP
-    inputs = {name: np.where((t >= 20) & (t < 220), x, -1.0) for name, x in commands.items()}
+    inputs = {
+        "Generator.CommandMode": np.where((t >= 20) & (t < 220), mode, 0.0),
+        "Generator.TorqueCommand": 25e3,
+        "Generator.PowerCommand": power,
+    }
     names = [output, "Rotor.Speed", "Rotor.BladePitch"]
     with Runner(path) as runner:
         found = runner.run(len(t) - 1, CONTROL_STEP, {"Wind.Speed": WIND, **inputs}, names)
-    # The torque is held over a step, in which the speed changes by ΔQ h / (J Ω) = 0.3 %.
-    assert found[(t > 20.15) & (t < 220), 0] == pytest.approx(expected, rel=4e-3, abs=1e-6)
+    assert found[(t > 20.15) & (t < 219.9), 0] == pytest.approx(expected, abs=1e-3)
     before, commanded, after = found[[190, 2190, 5000]]
     assert commanded[1] == pytest.approx(rotor.controller.pitch.speed, rel=1e-3)
     assert commanded[2] > before[2] + np.radians(1.0)
@@ -155,15 +154,17 @@ def test_the_shaft_torque_after_a_step_of_the_generator_torque(oc4_folder, tmp_p
     model = fowtio.build(oc4_folder / "oc4_operating.fowt")
     case = replace(model.source.load_cases[2], turbulence=None)
     exported = export_fmu(fowtio.analyse(model, [case]), tmp_path, inputs=["wind"])
-    t, names = np.arange(12001) * 0.01, ["Drivetrain.ShaftTorque", "Generator.Speed"]
-    command = {"Generator.TorqueCommand": np.where(t < 10, -1.0, 30e3)}
+    t = np.arange(12001) * 0.01
+    names = ["Drivetrain.ShaftTorque", "Generator.Speed", "Generator.Power"]
+    command = {"Generator.CommandMode": np.where(t < 10, 0.0, 1.0), "Generator.TorqueCommand": 30e3}
     with Runner(exported.files["2.0"]) as runner:
-        shaft, speed = runner.run(len(t) - 1, 0.01, command, names, STEADY).T
+        shaft, speed, power = runner.run(len(t) - 1, 0.01, command, names, STEADY).T
     assert shaft[[900, -1]] == pytest.approx([97 * 43093.55, 97 * 30e3], rel=0.005)
     # What the generator does not take of the shaft torque accelerates it.
     swinging = (t > 10.1) & (t < 14)
     excess = shaft - 97 * 30e3 - 97 * 534.116 * np.gradient(speed, t)
     assert excess[swinging].std() < 0.05 * shaft[swinging].std()
+    assert power[swinging] == pytest.approx(0.944 * 30e3 * speed[swinging], rel=1e-3)
     spectrum = np.abs(np.fft.rfft(np.diff(shaft[swinging]), 10_000))
     assert 0.01 * spectrum.argmax() == pytest.approx(1.7, abs=0.1)
 

@@ -37,8 +37,7 @@ def test_the_gains_are_those_of_the_file(model):
 def test_a_gain_in_python_is_the_same_gain_in_the_file(model, oc4_folder, tmp_path, ending):
     given = tmp_path / "given.IN"
     given.write_bytes(
-        b"! 5 \xb0 of Latin-1"
-        + ending
+        b"! 5 \xb0 of Latin-1\r\n"
         + (oc4_folder / "input" / "DISCON.IN").read_bytes().replace(b"\n", ending)
     )
     gains = {"PC_GS_KI": 0.5 * model.gains["PC_GS_KI"], "Fl_Kp": -6.0, "F_FlCornerFreq": [0.2, 1]}
@@ -50,7 +49,7 @@ def test_a_gain_in_python_is_the_same_gain_in_the_file(model, oc4_folder, tmp_pa
     for name in ("rotational", "gain", "corner"):
         assert getattr(own.floating, name) == pytest.approx(getattr(read.floating, name))
     assert own.floating.filter.denominator == pytest.approx(read.floating.filter.denominator)
-    changed = set(given.read_bytes().split(ending)) - set(written.split(ending))
+    changed = set(given.read_bytes().split(b"\n")) - set(written.split(b"\n"))
     assert {line.split(b"!")[1].split()[0] for line in changed} == {b"PC_GS_KI", b"Fl_Mode"}
 
 
@@ -75,6 +74,13 @@ def test_a_model_without_a_controller_has_no_gains(oc4):
 def test_wrong_targets(model, arguments, message):
     with pytest.raises(fowtio.ModelError, match=message):
         fowtio.tune(model, **arguments)
+
+
+@pytest.mark.extended
+def test_gains_that_let_the_rotor_run_away_give_an_error(oc4_folder):
+    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    with pytest.raises(fowtio.ModelError, match="diverges"):
+        fowtio.tune(model, omega=0.02, zeta=0.7, cases=["op18"], wind_speeds=[20.0])
 
 
 @pytest.mark.extended

@@ -46,7 +46,8 @@ def test_the_margins_of_a_third_order_loop(gain):
 def test_the_loop_gain_is_that_of_the_exported_plant_and_the_gains_of_the_file(model):
     plant = fowtio.state_space(model, "waves", loop="open", headings=[])
     margins, _ = at_15(model, "waves")
-    s, gains, law = 1j * margins.omega[150:500:25], model.gains, model.controller
+    chosen = np.searchsorted(margins.omega, np.geomspace(0.02, 1.2, 14))
+    s, gains, law = 1j * margins.omega[chosen], model.gains, model.controller
     response = control.ss(plant.A, plant.B, plant.C, plant.D)(s)
     speed = response[plant.outputs.index("generator_speed"), plant.inputs.index("blade_pitch")]
     kp, ki = (
@@ -55,8 +56,8 @@ def test_the_loop_gain_is_that_of_the_exported_plant_and_the_gains_of_the_file(m
     )
     measured = control.tf(law.speed_filter.numerator, law.speed_filter.denominator)(s)
     expected = (kp + ki / s) * measured * model.drivetrain.gear_ratio * speed
-    # The export is a rational fit within 2 %.
-    assert margins.gain[150:500:25] == pytest.approx(expected, rel=0.02)
+    # The export is a rational fit within 2 %, except at the zero near the platform pitch.
+    assert margins.gain[chosen] == pytest.approx(expected, rel=0.02, abs=0.003)
 
 
 @pytest.mark.extended
@@ -83,10 +84,44 @@ def test_modes_gives_the_closed_loop_poles(model):
     [(0.8 * 1.651, 27.712, 0.01518), (1.25 * 1.651, 27.282, -0.00988)],
 )
 def test_the_pitch_mode_decays_and_grows_as_in_openfast(model, factor, period, damping):
-    """The values are of `controller_tuning critical`; OpenFAST's quadratic drag slows the growth."""
+    """The values are of `controller_tuning critical`; quadratic drag slows the growth there."""
     omega, zeta = at_15(model, "still", factor)[1]["pitch"]
     assert 2 * np.pi / omega == pytest.approx(period, rel=0.01)
     assert zeta == pytest.approx(damping, abs=0.004)
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(
+    ("wind", "gains", "mode"),
+    [
+        (11.4, {}, "pitch"),  # the pitch integrator rests at its limit
+        (20.0, {"Fl_Kp": -40.0}, "tower_fa2"),  # 4 Hz
+        (20.0, {"PC_GS_KP": -0.035, "PC_GS_KI": -0.005}, "tower_fa1"),
+    ],
+)
+def test_an_unstable_pole_gives_a_negative_margin(model, wind, gains, mode):
+    for name, value in gains.items():
+        model = model.with_value(name, value)
+    trial = fowtio.tune(model, search=False, wind_speeds=[wind], cases=["waves"]).before
+    assert trial.poles[0][mode][1] < 0
+    assert trial.margin < 0
+    assert abs(trial.poles[0]["rotor_speed"][1]) < 10
+
+
+@pytest.mark.extended
+def test_a_narrow_resonance_is_resolved(oc4_folder):
+    """Without drag, the surge of the barge has a damping of a few tenths of a per cent."""
+    barge = fowtio.load(oc4_folder.parent / "scorecard" / "barge_5mw" / "study.fowt")
+    model = fowtio.build(replace(barge, cases=CASES[1:]))
+    trial = fowtio.tune(model, search=False, wind_speeds=[18, 19, 19.5, 22]).before
+    damping = np.array([poles["surge"][1] for poles in trial.poles])
+    assert np.abs(damping[damping < 0]).min() < 0.003
+    assert [margins.stable for margins in trial.margins] == list(damping > 0)
+
+
+def test_below_rated_wind_speed_there_is_no_loop(model):
+    with pytest.raises(fowtio.ModelError, match="at 8 m/s the blade pitch rests at a limit"):
+        fowtio.tune(model, search=False, wind_speeds=[8.0])
 
 
 @pytest.mark.extended

@@ -377,7 +377,7 @@ class _ClosedLoop:
         if not np.isfinite(means).all():
             raise ModelError(
                 f"the closed-loop simulation diverges at {self.speed:g} m/s. Check the controller "
-                "gains; as in ROSCO, those of the pitch loop are negative."
+                "gains, or the omega and zeta of their tuning; ROSCO's pitch gains are negative."
             )
         self._derivatives(means, in_wind.speed)
         return ControlledPoint(

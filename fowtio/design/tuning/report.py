@@ -143,7 +143,7 @@ def _gain_table(trials: dict[str, Trial]) -> Table:
 def outcome(tuning: Tuning) -> str:
     """Return a sentence on the tuned controller, or on the given one if there is no other."""
     trial = tuning.after or tuning.before
-    text = f"The least modulus margin is {trial.margin:.2f}"
+    text = f"The least modulus margin from {min(trial.wind_speeds):g} m/s on is {trial.margin:.2f}"
     if tuning.cases:
         text += f", and the rotor reaches {trial.overspeed:.3f} times its rated speed"
     if trial.targets is None:
@@ -171,7 +171,9 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
             f"The required margin is {tuning.margin:g}.",
             remedy="The margin binds: no trial reaches it. Add damping to the mode of this period."
             if tuning.trials
-            else "Lower the gains, or let fowtio tune search for them.",
+            else "Lower the gains, or search for them."
+            if tuning.cases
+            else "There is no drag without a load case above rated wind speed; add one with waves.",
         )
     if too_fast:
         least = min(other.overspeed for other in (trial, *tuning.trials))
@@ -295,11 +297,10 @@ def tuning_document(tuning: Tuning) -> Document:
         trials["After"] = after
         if path := discon_path(model):
             attachments["DISCON.IN"] = partial(write_file, content=with_gains(path, after.gains))
-            closing.append(f"To use the gains, copy the new DISCON.IN over {path}.")
+            if after.margin > 0:
+                closing.append(f"To use the gains, copy the new DISCON.IN over {path}.")
         else:
             closing.append("The controller has no DISCON.IN; --json prints all gains.")
-    elif not any(case.turbulence for case in tuning.cases):
-        closing.append("A search needs a load case in turbulence near or above rated wind speed.")
     margins = _margin_table(trials)
     changes = [_response_table(tuning, trials), _gain_table(trials)]
     alerts = list(tuning_alerts(tuning))

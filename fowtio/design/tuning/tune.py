@@ -19,6 +19,7 @@ from fowtio.analysis.results import Results
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.errors import ModelError, require_type
 from fowtio.progress import entry_point, log
+from model.blocks import Block
 from model.describe import brief_repr
 from model.loads.fatigue import STEEL_EXPONENT
 from model.loads.statistics import Statistics
@@ -29,6 +30,7 @@ from model.turbine.control.tuning import GenericTuning
 
 _LOWEST_WIND = 1.1  # of the rated wind speed; nearer to it the blade pitch is mostly at its limit
 _PITCH_ACTIVE = 0.9  # of the rated wind speed; the pitch gains hardly change milder load cases
+_NO_GAIN = 1e-6  # s
 _MOST_CASES = 3
 _TRIALS = 20
 # The search varies the logarithms of ω, of ζ ω and of the corner frequency, and the feedback.
@@ -154,13 +156,21 @@ class _Evaluator:
         own = model.source.load_cases if model.source else ()
         self.cases = [named_case(own, name) for name in cases] or _pitching_cases(own, rated)
         default = np.linspace(_LOWEST_WIND * rated, self.generic.cut_out, 6).round(1)
-        self.points = modal_points(model, speeds or default.tolist()).points
+        points = modal_points(model, speeds or default.tolist()).points
+        self.points = [p for p in points if _is_pitching(p.rotor_in_wind.tangent.controller)]
+        if resting := ", ".join(f"{p.wind_speed:g}" for p in points if p not in self.points):
+            text = f"at {resting} m/s the blade pitch rests at a limit, so its loop has no margins"
+            if not self.points:
+                raise ModelError(
+                    f"{text}; choose wind speeds above {rated:.1f} m/s, or lower gains"
+                )
+            log.warning(text)
         self.loops = [SpeedLoop(p.system, p.mean, p.rotor_in_wind.tangent) for p in self.points]
 
-    @property
+    @cached_property
     def pitch_frequency(self) -> float:
         """That of the platform [rad/s] in the highest wind, where the gains shift it least."""
-        modes = self.points[-1].modes
+        modes = modal_points(self.model, [round(self.generic.cut_out, 1)]).points[0].modes
         return dict(zip(modes.names, modes.frequency.tolist(), strict=True)).get("pitch", 0.0)
 
     def gains(self, targets: Targets) -> dict[str, Any]:
@@ -189,7 +199,11 @@ class _Evaluator:
         for point, loop, drag in zip(self.points, self.loops, drags, strict=True):
             wind = point.rotor_in_wind
             rotor = replace(wind.rotor, controller=model.controller)
-            margins.append(loop.margins(replace(wind, rotor=rotor).tangent.controller, drag))
+            controller = replace(wind, rotor=rotor).tangent.controller
+            if not _is_pitching(controller):
+                text = f"the rotor finds no steady state at {point.wind_speed:g} m/s"
+                raise ModelError(f"{text}; choose a lower omega or zeta")
+            margins.append(loop.margins(controller, drag))
         moments = [load.statistics["TwrBsMyt"].equivalent_range for load in results.loads]
         maxima = [load.statistics["RotSpeed"].expected_maximum for load in results.loads]
         damage = np.mean(np.power(moments or np.nan, STEEL_EXPONENT))
@@ -206,6 +220,11 @@ class _Evaluator:
             overspeed=max(maxima, default=np.nan)
             / self.generic.rotor.controller.torque.rated_speed,
         )
+
+
+def _is_pitching(controller: Block) -> bool:
+    """Return whether a linearised controller moves the blade pitch with the generator speed."""
+    return bool(abs(controller(np.ones(1))[0, 0, 0]) > _NO_GAIN)
 
 
 def _pitching_cases(cases: Sequence[LoadCase], rated: float) -> list[LoadCase]:
@@ -306,9 +325,10 @@ def tune(
     require_type("model", model, Model, "the Model that fowtio.build(study) returns")
     if (omega is None) != (zeta is None) or (omega is None and (feedback, corner) != (None, None)):
         raise ModelError("give both omega and zeta, or neither; feedback and corner need them")
-    positive = {"omega": omega, "zeta": zeta, "corner": corner, "overspeed - 1": overspeed - 1}
-    positive |= {"1 - margin": 1 - margin, "a wind speed": min(wind_speeds, default=None)}
-    for name, value in positive.items():
+    if not margin < 1 < overspeed:
+        raise ModelError("expected a margin below 1 and an overspeed above 1, such as 0.1 and 1.2")
+    lowest = min(wind_speeds, default=None)
+    for name, value in {"omega": omega, "zeta": zeta, "corner": corner, "wind": lowest}.items():
         if value is not None and not 0 < value < np.inf:
             raise ModelError(f"{name} is {value:g}; expected a positive number")
     evaluator = _Evaluator(model, cases, list(wind_speeds))
@@ -325,7 +345,10 @@ def tune(
         corner = corner or evaluator.pitch_frequency
         feedback = float(corner > 0) if feedback is None else feedback
         return replace(tuning, after=evaluator.trial(Targets(omega, zeta, feedback, corner)))
-    if not (search and any(case.turbulence for case in evaluator.cases)):
+    if search and not any(case.turbulence for case in evaluator.cases):
+        log.warning("no search: it needs a load case in turbulence near or above rated wind speed")
+        search = False
+    if not search:
         return tuning
     trials = _search(evaluator, tuning)
     return replace(tuning, after=min([before, *trials], key=tuning.rank), trials=trials)

@@ -21,7 +21,7 @@ WIND_MEMORY = 60.0  # s: the operating point follows the wind with this time con
 SEAS = {"Sea": "internal sea", "Swell": "second internal sea"}
 ROUND = 2 * np.pi - 1e-6  # rad: headings that span as much are a full turn
 MEASURED_WIND = "measured_wind"  # column of the wind as a sensor on the hub measures it
-COMMANDS = {"torque_command": "N m", "power_command": "W"}  # columns; negative values: none
+COMMANDS = {"command_mode": "1", "torque_command": "N m", "power_command": "W"}  # columns
 NARROWEST = 200.0  # exponent of the directions of short-crested seas
 GROUPS = (
     "elevation",
@@ -316,7 +316,7 @@ def _signals(space: StateSpace, inside: FmuTables, has_range: bool) -> list[_Sig
         units = {"RtAeroMxh": "N m", "GenSpeed": "rad/s", "Azimuth": "rad"}
         out += [_Signal(name, unit, name) for name, unit in units.items()]
     if inside.controlled:
-        out += [_Signal(name, unit, start=-1.0) for name, unit in COMMANDS.items()]
+        out += [_Signal(name, unit) for name, unit in COMMANDS.items()]
     if has_range:
         out.append(_Signal("in_range", "1", "in_range", 1.0))
     return out

@@ -83,14 +83,9 @@ _INITIAL = {"fa1": "FA1", "fa2": "FA2", "ss1": "SS1", "ss2": "SS2"}
 _INPUTS = {
     "blade_pitch": ("Rotor.BladePitch", "collective blade pitch"),
     "generator_torque": ("Generator.Torque", "torque on the generator's shaft"),
-    "torque_command": (
-        "Generator.TorqueCommand",
-        "torque on the generator's shaft, in place of the controller's; negative: none",
-    ),
-    "power_command": (
-        "Generator.PowerCommand",
-        "electrical power, unless there is a torque command; negative: none",
-    ),
+    "command_mode": ("Generator.CommandMode", "0: controller, 1: torque command, 2: power command"),
+    "torque_command": ("Generator.TorqueCommand", "torque on the generator's shaft in mode 1"),
+    "power_command": ("Generator.PowerCommand", "electrical power in mode 2"),
     "wind": ("Wind.Speed", "wind speed of the whole rotor, at hub height"),
     "wind_lateral": (
         "Wind.LateralSpeed",

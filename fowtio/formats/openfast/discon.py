@@ -152,15 +152,14 @@ def with_gains(path: Path, gains: Mapping[str, ArrayLike]) -> bytes:
     A nonzero `Fl_Kp` switches the floating feedback on. Inputs that the file lacks are appended.
     """
     content = path.read_bytes().decode("latin-1")  # this encoding preserves every byte
-    ending = "\r\n" if "\r\n" in content else "\n"
-    file = parameters_of_lines(path, content.split(ending))
+    file = parameters_of_lines(path, content.split("\n"))
     values = dict(gains)
     if np.any(values.get("Fl_Kp", 0)) and not file.integer("Fl_Mode", 0):
         values |= {"Fl_Mode": 2, "Fl_n": 1}
         if not file.has("F_FlHighPassFreq"):
             values["F_FlHighPassFreq"] = FLOATING_HIGH_PASS
     texts = {name: " ".join(f"{x:.6g}" for x in np.ravel(value)) for name, value in values.items()}
-    return ending.join(_with_values(file, texts).lines).encode("latin-1")
+    return "\n".join(_with_values(file, texts).lines).encode("latin-1")
 
 
 def external_controllers(path: Path) -> list[NativeLibrary]:
