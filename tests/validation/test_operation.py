@@ -62,17 +62,10 @@ def test_loads_in_operation_are_those_of_openfast_with_rosco(recorded, name, lim
             assert channel.prediction_verdict != "fail", channel.name
 
 
-LOW_THRUST = pytest.mark.xfail(
-    strict=True,
-    raises=AssertionError,
-    reason="the mean thrust is 1.9 % low, so PtfmPitch, TTDspFA and TwrBsMyt are 2.1 to 2.3 % low",
-)
-
-
 @pytest.mark.parametrize(
     "name",
     [
-        pytest.param("op08", marks=[pytest.mark.slow, LOW_THRUST]),
+        pytest.param("op08", marks=pytest.mark.slow),
         pytest.param("op12", marks=pytest.mark.slow),
         "op18",
     ],

@@ -62,15 +62,18 @@ def gains(data: str) -> pd.DataFrame:
 
 
 def speed() -> pd.Series:
-    """Return the shortest of five processor times [s] of both commands, without any reuse."""
+    """Return the shortest of three processor times [s] of both commands, without any reuse."""
     environment = os.environ | {"FOWTIO_REUSE": "0", "OPENBLAS_NUM_THREADS": "1"}
     with TemporaryDirectory() as folder:
         study = Path(folder, "one.fowt")
         lines = STUDY.read_text().replace('"input', f'"{STUDY.parent}/input').splitlines()
         study.write_text("\n".join(x for x in lines if not x.startswith(("op08", "op12"))))
-        jobs = {"run": [], "tune": ["--no-search", "--wind-speeds", "13:22:1"]}
+        jobs = {
+            "run": [],
+            "tune": ["--no-search", "--wind-speeds", "13:22:1", "--overspeed", "1.3"],
+        }
         times = {name: [] for name in jobs}
-        for _ in range(5):
+        for _ in range(3):
             for name, options in jobs.items():
                 command = [sys.executable, "-m", "fowtio", name, study, *options]
                 start = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
