@@ -110,7 +110,7 @@ def test_the_speed_loop_has_the_poles_asked_for(performance, frequency, ratio, l
 def test_torque_laws(performance, wind, law, order):
     """Derivatives of k Omega^2, P / Omega and a constant."""
     tangent, rotor = linearised(performance, wind, torque_law=law)
-    slope = gain(tangent.controller, 0.1, "generator_torque", "rotor_speed").real
+    slope = gain(tangent.controller, 0.1, "generator_torque", "generator_speed").real
     assert slope * rotor.rotor_speed / rotor.torque == pytest.approx(order, abs=0.03)
 
 
