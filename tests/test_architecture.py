@@ -7,6 +7,7 @@ import os
 import re
 import subprocess
 import sys
+import tomllib
 from collections import Counter
 from pathlib import Path
 
@@ -246,3 +247,12 @@ def test_check_and_the_workers_of_loads_import_no_library_for_tables_or_figures(
         [sys.executable, "-c", script], capture_output=True, text=True, cwd=oc4_folder, check=True
     )
     assert done.stdout.splitlines()[-1] == "imported"
+
+
+def test_the_wheel_has_every_package():
+    """An editable installation hides a package that is missing from the list."""
+    root = Path(__file__).parents[1]
+    project = tomllib.loads((root / "pyproject.toml").read_text(encoding="utf-8"))
+    folders = (p.parent for top in ("fowtio", "model") for p in (root / top).rglob("__init__.py"))
+    packages = {".".join(folder.relative_to(root).parts) for folder in folders}
+    assert packages <= set(project["tool"]["setuptools"]["packages"])
