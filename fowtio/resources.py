@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from importlib import resources
 from pathlib import Path
 
-_CHECKOUT = Path(__file__).resolve().parent.parent
-_PACKAGES = {"templates": "fowtio.templates", "validation": "fowtio.cases"}
+_PACKAGE = Path(__file__).resolve().parent
+_INSTALLED_AS = {"templates": "templates", "validation": "cases"}  # see pyproject.toml
 
 
 def template_folder(kind: str) -> Path:
@@ -20,13 +19,9 @@ def case_folder(name: str = "") -> Path:
 
 
 def _shipped(kind: str, name: str) -> Path:
-    """Return a folder of the checkout, or of the package that holds it in an installation."""
-    folder = _CHECKOUT / kind / name
-    if not folder.is_dir():
-        try:
-            folder = Path(str(resources.files(_PACKAGES[kind]).joinpath(name or ".")))
-        except ModuleNotFoundError:
-            folder = _CHECKOUT / kind / name
+    """Return a folder of the package in an installation, or else of the checkout."""
+    installed = _PACKAGE / _INSTALLED_AS[kind]
+    folder = (installed if installed.is_dir() else _PACKAGE.parent / kind) / name
     if not folder.is_dir():
         raise FileNotFoundError(f"{folder} does not exist; install fowtio again")
     return folder

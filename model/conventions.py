@@ -9,6 +9,7 @@ counter-clockwise seen from above. At phase 0 a wave crest is at the origin.
 from __future__ import annotations
 
 from functools import cache
+from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -90,6 +91,21 @@ def skew(vector: ArrayLike) -> NDArray:
     out[..., 1, 0], out[..., 1, 2] = v[..., 2], -v[..., 0]
     out[..., 2, 0], out[..., 2, 1] = -v[..., 1], v[..., 0]
     return out
+
+
+def unit_vector(angle: ArrayLike) -> NDArray:
+    """Return cosine and sine (..., 2) of angles (...) [rad]."""
+    return np.stack([np.cos(angle), np.sin(angle)], axis=-1)
+
+
+def wrapped(angle: Any) -> Any:
+    """Return angles (...) [rad] from -π to π."""
+    return (angle + np.pi) % (2 * np.pi) - np.pi
+
+
+def even_angles(count: int) -> NDArray:
+    """Return the angles (count,) [rad] from zero that divide a revolution into equal parts."""
+    return 2 * np.pi * np.arange(count) / count
 
 
 def about_axis(angle: ArrayLike, axis: int) -> NDArray:
@@ -176,8 +192,7 @@ def euler_angles(angles: NDArray) -> tuple[NDArray, NDArray]:
 
 def turn_about_z(angle: float) -> NDArray:
     """Return the matrix (6, 6) that turns forces and moments about the z axis by an angle [rad]."""
-    c, s = np.cos(angle), np.sin(angle)
-    return np.kron(np.eye(2), np.array([[c, -s, 0.0], [s, c, 0.0], [0.0, 0.0, 1.0]]))
+    return np.kron(np.eye(2), about_axis(angle, 2))
 
 
 def point_motion(position: ArrayLike) -> NDArray:
@@ -285,10 +300,7 @@ def move_force(force: ArrayLike, offset: ArrayLike) -> NDArray:
 
 
 @cache
-def platform_indices(
-    dofs: tuple[str, ...], motions: tuple[str, ...] = PLATFORM_DOFS
-) -> tuple[np.ndarray, np.ndarray]:
+def platform_indices(dofs: tuple[str, ...]) -> tuple[np.ndarray, np.ndarray]:
     """Return the indices of the platform motions among degrees of freedom and among themselves."""
-    kept = [d for d in motions if d in dofs]
-    indices = np.array([dofs.index(d) for d in kept], dtype=int)
-    return indices, np.array([motions.index(d) for d in kept], dtype=int)
+    kept = np.flatnonzero(np.isin(PLATFORM_DOFS, dofs))
+    return np.array([dofs.index(PLATFORM_DOFS[k]) for k in kept], dtype=int), kept

@@ -71,7 +71,7 @@ def frequency_grid(
     fine = np.unique(np.append(np.geomspace(low, high, 1000), near.clip(low, high)))
     at_peaks = (1 / ((fine - centre) ** 2 + width**2)).sum(axis=0)
     density = np.sqrt((_BASE_DENSITY / (fine + uniform_below)) ** 2 + at_peaks)
-    u = np.append(0.0, np.cumsum((density[1:] + density[:-1]) / 2 * np.diff(fine)))
+    u = np.append(0.0, np.cumsum(midpoints(density) * np.diff(fine)))
     ends = np.interp([low, *sorted({e for e in edges if low < e < high}), high], fine, u)
     minimum = min(_BAND_POINTS, count // (len(ends) - 1))
     counts = minimum + np.diff(np.rint(ends / u[-1] * (count - minimum * (len(ends) - 1))))
@@ -158,9 +158,19 @@ def cached_by_grid(method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArra
     return cached
 
 
+def midpoints(values: NDArray) -> NDArray:
+    """Return the means (n - 1, ...) of adjacent values (n, ...)."""
+    return (values[1:] + values[:-1]) / 2
+
+
+def in_band(frequency: NDArray, band: tuple[float, float] | NDArray) -> NDArray:
+    """Return which frequencies lie in a band, including its ends."""
+    return (frequency >= band[0]) & (frequency <= band[1])
+
+
 def band_edges(omega: NDArray) -> NDArray:
     """Return the limits (n + 1,) of the bands around ascending frequencies (n,)."""
-    return np.concatenate([omega[:1], (omega[1:] + omega[:-1]) / 2, omega[-1:]])
+    return np.concatenate([omega[:1], midpoints(omega), omega[-1:]])
 
 
 def integration_weights(omega: NDArray) -> NDArray:

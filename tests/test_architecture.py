@@ -13,6 +13,8 @@ from pathlib import Path
 
 import pytest
 
+from fowtio.design.floater.examples import EXAMPLES
+
 ROOT = Path(__file__).resolve().parent.parent
 SOURCES = [
     path
@@ -26,8 +28,8 @@ def name(path: Path) -> str:
     return str(path.relative_to(ROOT))
 
 
-# The size of version 0.4.0 was 544,981 nodes. Only an issue raises the limit.
-SIZE_LIMIT = 544_981
+# 99 % of version 0.4.0, which had 544,981 nodes. Only an issue raises the limit.
+SIZE_LIMIT = 539_531
 
 
 @pytest.fixture(scope="module")
@@ -256,3 +258,22 @@ def test_the_wheel_has_every_package():
     folders = (p.parent for top in ("fowtio", "model") for p in (root / top).rglob("__init__.py"))
     packages = {".".join(folder.relative_to(root).parts) for folder in folders}
     assert packages <= set(project["tool"]["setuptools"]["packages"])
+
+
+@pytest.mark.parametrize("name", EXAMPLES)
+def test_the_wheel_has_the_files_of_every_example(name):
+    """`fowtio init` must write the same study from a wheel as from a checkout."""
+    root = Path(__file__).parents[1]
+    project = tomllib.loads((root / "pyproject.toml").read_text(encoding="utf-8"))
+    patterns = project["tool"]["setuptools"]["package-data"]["fowtio.cases"]
+    shipped = {path for pattern in patterns for path in (root / "validation").glob(pattern)}
+    location, needed = EXAMPLES[name]
+    study = root / "validation" / location
+    found = [
+        path for pattern in (study.name, *needed.split()) for path in study.parent.glob(pattern)
+    ]
+    files = {
+        file.resolve() for path in found for file in (path, *path.rglob("*")) if file.is_file()
+    }
+    assert study in files
+    assert not files - shipped

@@ -50,16 +50,19 @@ def _kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
     suffix = path.suffix.lower()
     if suffix in (".toml", *_MESHES):
         return "hull file" if suffix == ".toml" else "panel mesh", _hull
-    kinds = {"site": _site, "cost": _cost, "optimisation": _optimisation}
-    suffixes = {".site": "site", ".cost": "cost", ".opt": "optimisation"}
+    kinds = {
+        ".site": ("site file", _site),
+        ".cost": ("cost file", _cost),
+        ".opt": ("optimisation file", _optimisation),
+    }
     with path.open("rb") as stream:
         first = stream.readline(200)
     if suffix in (".csv", ".xlsx") and _has_load_cases(path):
         return "table of load cases", _load_cases
-    for kind, check in kinds.items():
-        if f"FOWTIO {kind} FILE".upper().encode() in first.upper():
-            return f"{kind} file", check
-    return (f"{suffixes[suffix]} file", kinds[suffixes[suffix]]) if suffix in suffixes else None
+    for name, check in kinds.values():
+        if f"FOWTIO {name}".upper().encode() in first.upper():
+            return name, check
+    return kinds.get(suffix)
 
 
 def _has_load_cases(path: Path) -> bool:

@@ -41,7 +41,10 @@ def number_list(text: str | None) -> list[float]:
         except (ValueError, ArithmeticError):
             count = 0
         if count < 1:
-            raise typer.BadParameter(f"{part!r} is neither a number nor a range FIRST:LAST:STEP")
+            raise typer.BadParameter(
+                f"{part!r} is neither a number nor a range FIRST:LAST:STEP"
+                " whose steps lead from FIRST towards LAST"
+            )
         values += [round(first + k * step, 9) for k in range(count)]
     return values
 

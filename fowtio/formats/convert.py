@@ -137,17 +137,17 @@ def _target_format(family: _FormatFamily, source: Path, target: Path, to: str | 
     return family.suffixes[suffix]
 
 
+def _assumption(name: str, value: float) -> str:
+    return f"{name} taken as {value:g} {_WATER[name][1]}, because the file does not give it"
+
+
 def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any]) -> _Written:
     length = options.pop("target_length", None)
     if to == "capytaine" and length is not None:
         raise FormatError(target, None, "no length scale for a Capytaine file", "--target-length")
     hydro = read_hydro(source, **options)
     assumed = [name for name in hydro_options(source) if name not in options]
-    notes = [
-        f"{n} taken as {getattr(hydro, n):g} {_WATER[n][1]}, because the file does not give it"
-        for n in assumed
-        if n in _WATER
-    ]
+    notes = [_assumption(name, getattr(hydro, name)) for name in assumed if name in _WATER]
     notes += [note.text for note in hydro.notes]
     if "length" in assumed:
         notes.append("length scale (ULEN) taken as 1 m, because the file does not give it")
@@ -182,11 +182,7 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
             expected = "the water depth, which MAP++ files do not hold"
             raise FormatError(source, None, expected, "none", "Give --depth")
         system = map_mooring(read_map(source), depth=options["depth"], **water)
-        notes = [
-            f"{n} taken as {water[n]:g} {_WATER[n][1]}, because the file does not give it"
-            for n in water
-            if n not in options
-        ]
+        notes = [_assumption(name, water[name]) for name in water if name not in options]
     else:
         system = moordyn_mooring(read_moordyn(source), depth=options.get("depth"), **water)
         notes = ["drag, added mass and damping of the lines are left out"]

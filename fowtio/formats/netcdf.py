@@ -49,5 +49,4 @@ def write_dataset(path: str | Path, data: xr.Dataset, **storage: Any) -> Path:
             if not stored.is_scale:
                 for axis, dimension in zip(stored.dims, data[name].dims, strict=True):
                     axis.attach_scale(file[dimension])
-    write_file(path, image.getbuffer())
-    return Path(path)
+    return write_file(path, image.getbuffer())

@@ -88,12 +88,7 @@ class TimeSeries:
         ------
         FormatError
         """
-        lower = [n.lower() for n in self.names]
-        if name.lower() not in lower:
-            raise FormatError(
-                self.source, expected=f"a channel {name}", found=", ".join(self.names[:12]) + " ..."
-            )
-        return self.data[:, lower.index(name.lower())]
+        return self.data[:, self._index(name)]
 
     def unit(self, name: str) -> str:
         """Return the unit of a channel.
@@ -112,8 +107,15 @@ class TimeSeries:
         ------
         FormatError
         """
-        self.channel(name)
-        return self.units[[n.lower() for n in self.names].index(name.lower())]
+        return self.units[self._index(name)]
+
+    def _index(self, name: str) -> int:
+        lower = [n.lower() for n in self.names]
+        if name.lower() not in lower:
+            raise FormatError(
+                self.source, expected=f"a channel {name}", found=", ".join(self.names[:12]) + " ..."
+            )
+        return lower.index(name.lower())
 
 
 def checked_series(path, time, data, names, units, description) -> TimeSeries:
@@ -130,27 +132,20 @@ def checked_series(path, time, data, names, units, description) -> TimeSeries:
     FormatError
         Time does not ascend, a value is not finite, or a name stands for two different channels.
     """
-    if len(time) > 1 and np.any(np.diff(time) <= 0):
-        k = int(np.argmax(np.diff(time) <= 0))
+    for k in np.flatnonzero(np.diff(time) <= 0):
         raise FormatError(
             path, expected="time that ascends", found=f"{time[k + 1]:g} s after {time[k]:g} s"
         )
-    bad = ~np.isfinite(data).all(axis=0)
-    if np.any(bad):
-        raise FormatError(
-            path,
-            expected="finite numbers",
-            found=f"NaN or infinity in {names[int(np.argmax(bad))]}",
-        )
-    if len({n.lower() for n in names}) < len(names):
-        twice = next(n for k, n in enumerate(names) if n.lower() in [m.lower() for m in names[:k]])
-        if not np.array_equal(
-            *(data[:, [k for k, n in enumerate(names) if n.lower() == twice.lower()][:2]]).T
-        ):
+    for k in np.flatnonzero(~np.isfinite(data).all(axis=0)):
+        raise FormatError(path, expected="finite numbers", found=f"NaN or infinity in {names[k]}")
+    lower = [name.lower() for name in names]
+    if len(set(lower)) < len(lower):
+        again = next(k for k, name in enumerate(lower) if name in lower[:k])
+        if not np.array_equal(data[:, lower.index(lower[again])], data[:, again]):
             raise FormatError(
                 path,
                 expected="channels of different names",
-                found=f"{twice} twice with different values",
+                found=f"{names[again]} twice with different values",
             )
     for array in (time, data):
         array.setflags(write=False)

@@ -83,15 +83,18 @@ def _row(path: Path, dofs: tuple[str, ...], number: int, point: dict) -> dict[st
         raise FormatError(
             path, expected=f"numbers in operating point {number}", found=str(error)
         ) from None
-    force, bent = value["force"], np.atleast_1d(value["tower_top"])
-    if force.shape == (len(PLATFORM_DOFS),):
-        force = np.append(force, np.zeros(modes))
-    shapes = {"mass": (q, q), "damping": (q, q), "stiffness": (q, q), "wind_force": (q,)}
+    value["tower_top"] = np.atleast_1d(value["tower_top"])
+    if value["force"].shape == (len(PLATFORM_DOFS),):
+        value["force"] = np.append(value["force"], np.zeros(modes))
+    shapes = {
+        "mass": (q, q),
+        "damping": (q, q),
+        "stiffness": (q, q),
+        "wind_force": (q,),
+        "force": (q,),
+        "tower_top": (modes,),
+    }
     wrong = [key for key, shape in shapes.items() if value[key].shape != shape]
-    if force.shape != (q,):
-        wrong.append("force")
-    if bent.shape != (modes,):
-        wrong.append("tower_top")
     wrong += [key for key in _KEYS if not np.all(np.isfinite(value[key]))]
     if wrong:
         raise FormatError(
@@ -99,12 +102,10 @@ def _row(path: Path, dofs: tuple[str, ...], number: int, point: dict) -> dict[st
             expected=f"{q} degrees of freedom and finite numbers in operating point {number}",
             found=f"otherwise in {', '.join(dict.fromkeys(wrong))}",
         )
-    return {name: value[name] for name in (*shapes, "wind_speed")} | {
-        "rotor_speed": value["rotor_rpm"] * np.pi / 30,
-        "blade_pitch": np.radians(value["pitch_deg"]),
-        "force": force,
-        "point": np.append(np.zeros(len(PLATFORM_DOFS)), bent),
-    }
+    value["rotor_speed"] = value.pop("rotor_rpm") * np.pi / 30
+    value["blade_pitch"] = np.radians(value.pop("pitch_deg"))
+    value["point"] = np.append(np.zeros(len(PLATFORM_DOFS)), value.pop("tower_top"))
+    return value
 
 
 def _recognises(path, head: bytes) -> bool:

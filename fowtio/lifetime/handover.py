@@ -111,7 +111,7 @@ def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | No
             table = load_table(loads.model, cases, loads.settings, work=work)
     else:
         table = replace(table, cases=tuple(cases))
-    table = _calibrated(table, loads) if any(case.hours for case in table.cases) else table
+    table = _calibrated(table, loads) if table.hours.any() else table
     return Handover(
         study=study,
         cases=table.cases,
@@ -134,12 +134,11 @@ def _obstacles(loads: LoadTable) -> Iterator[str]:
 def _governing(lifetime: FatigueStudy) -> dict[LoadCase, list[str]]:
     """Return load cases with the channels whose extremes they govern, the most important first."""
     design = lifetime.design
-    found = {e.channel: e.case for e in lifetime.hindcast.extremes} if lifetime.hindcast else {}
-    size = {e.channel: e.long_term for e in lifetime.hindcast.extremes} if lifetime.hindcast else {}
-    for k, row in enumerate(design.governing if design.design_cases else ()):
-        if design.extreme[row, k]:
-            found[design.channels[k]] = design.cases[row][k]
-            size[design.channels[k]] = design.extreme[row, k]
+    extremes = lifetime.hindcast.extremes if lifetime.hindcast else ()
+    found = {e.channel: e.case for e in extremes}
+    size = {e.channel: e.long_term for e in extremes}
+    for name, extreme in design.governing_extremes.items():
+        found[name], size[name] = extreme.case, extreme.value
     lines = sorted((name for name in found if name.startswith("T[")), key=lambda n: -size[n])
     out: dict[LoadCase, list[str]] = {}
     for name in (
@@ -169,7 +168,7 @@ def _targets(loads: LoadTable) -> list[str]:
 
 
 def _del(loads: LoadTable, name: str) -> float:
-    k, hours = loads.statistics.index(name), sum(case.hours for case in loads.cases)
+    k, hours = loads.statistics.index(name), sum(loads.hours)
     total = loads.relative_damage[:, k].sum() / max(hours, 1e-300)
     return float(total ** (1 / loads.statistics.exponent[k]))
 
@@ -179,7 +178,7 @@ def _rates(table: LoadTable, whole: LoadTable) -> np.ndarray:
 
     The tower-base moment counts in several directions, unless its damage there is small.
     """
-    hours = np.array([case.hours for case in whole.cases])
+    hours = whole.hours
     columns = [np.full((len(table.cases), 1), 1 / hours.sum())]
     for name in _targets(whole):
         exponent = whole.statistics.exponent[whole.statistics.index(name)]
@@ -192,7 +191,7 @@ def _rates(table: LoadTable, whole: LoadTable) -> np.ndarray:
 def _representatives(loads: LoadTable, count: int) -> dict[LoadCase, float]:
     """Return central load cases of clusters with similar damage, and their first hours."""
     loads = loads.take(lambda case: case.hours > 0)
-    hours = np.array([case.hours for case in loads.cases])
+    hours = loads.hours
     if len(hours) <= count:
         return dict(zip(loads.cases, hours.tolist(), strict=True))
     rates = _rates(loads, loads)
@@ -205,10 +204,10 @@ def _representatives(loads: LoadTable, count: int) -> dict[LoadCase, float]:
 
 def _calibrated(table: LoadTable, whole: LoadTable) -> LoadTable:
     """Return the table with hours that give the time and the damage of the whole."""
-    hours = np.array([case.hours for case in table.cases])
+    hours = table.hours
     used = hours > 0
     hours[used] = calibrated_weights(hours[used], _rates(table, whole)[used], _SLACK)
-    hours *= sum(case.hours for case in whole.cases) / hours.sum()
+    hours *= sum(whole.hours) / hours.sum()
     pairs = zip(table.cases, hours.tolist(), strict=True)
     return replace(table, cases=tuple(replace(case, hours=own) for case, own in pairs))
 

@@ -64,13 +64,11 @@ def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[LoadCase, 
         The return period is shorter than two sea states.
     """
     fatigue = list(_fatigue(site))
-    speeds = sorted({case["speed"] for case in fatigue if case["parked"] is None})
+    speeds = sorted({case.wind_speed for case in fatigue if case.parked is None})
     cases = [*fatigue, *_operation(site, return_period, speeds), *_parked(site, return_period)]
     many = len(site.directions) > 1
     return tuple(
-        _load_case(
-            site, f"{case['design_case']}-{k}" + (f"-{j}" if many else ""), *direction, **case
-        )
+        in_direction(case, f"{case.design_case}-{k}" + (f"-{j}" if many else ""), *direction)
         for k, case in enumerate(cases, start=1)
         for j, direction in enumerate(site.directions, start=1)
     )
@@ -124,55 +122,55 @@ def within_turbine_data(
     return [limited.get(case, case) for case in cases], (alert,)
 
 
-def _load_case(
-    site: Site, name: str, heading: float, fraction: float, wind_heading: float, **case
+def in_direction(
+    case: LoadCase, name: str, misalignment: float, fraction: float, wind_heading: float
 ) -> LoadCase:
-    """Load case for one wind direction and wave misalignment, with its fraction of the hours."""
-    speed, height, period = (float(case.pop(key)) for key in ("speed", "height", "period"))
+    """Return a load case in one of a site's directions [rad], with its fraction of the hours."""
+    sea = replace(case.sea, heading=float(signed_angle(wind_heading + misalignment)))
+    return replace(case, name=name, sea=sea, wind_heading=wind_heading, hours=fraction * case.hours)
+
+
+def signed_angle(angle):
+    """Return angles [rad] between -π and π."""
+    return np.angle(np.exp(1j * angle))
+
+
+def _load_case(site: Site, design_case: str, state: Sequence[float], **values) -> LoadCase:
+    """Load case along +x in a state of hub wind speed [m/s], Hs [m] and Tp [s]."""
+    speed, height, period = map(float, state)
     period = max(period, 1.001 * shortest_period(height))  # fits also give seas that would break
-    goes = float(np.angle(np.exp(1j * (wind_heading + heading))))
-    sea = SeaState(significant_height=height, peak_period=period, gamma=site.gamma, heading=goes)
-    hours = fraction * case.pop("hours", 0.0)
-    return LoadCase(
-        name=name, wind_speed=speed, sea=sea, hours=hours, wind_heading=wind_heading, **case
-    )
+    sea = SeaState(significant_height=height, peak_period=period, gamma=site.gamma)
+    return LoadCase(name=design_case, design_case=design_case, wind_speed=speed, sea=sea, **values)
 
 
-def _fatigue(site: Site) -> Iterator[dict]:
+def _fatigue(site: Site) -> Iterator[LoadCase]:
     """The joint distribution in bins, operating or parked (1.2 and 6.4)."""
     edges = np.unique([*np.arange(0.0, 31.0, 2.0), site.cut_in, site.cut_out])
     bins = binned_states(
         site.model, site.to_hub, wind_edges=edges, min_probability=_MIN_PROBABILITY
     )
-    for speed, height, period, probability in zip(*bins, strict=True):
-        operates = site.cut_in <= speed <= site.cut_out
-        yield {
-            "design_case": FATIGUE if operates else FATIGUE_PARKED,
-            "speed": speed,
-            "height": height,
-            "period": period,
-            "hours": probability * HOURS_PER_YEAR,
-            "turbulence": site.turbulence,
-            "parked": None if operates else Parked(idling=True),
-            "safety": 0.0,
-        }
+    for *state, probability in zip(*bins, strict=True):
+        operates = site.cut_in <= state[0] <= site.cut_out
+        yield _load_case(
+            site,
+            FATIGUE if operates else FATIGUE_PARKED,
+            state,
+            hours=probability * HOURS_PER_YEAR,
+            turbulence=site.turbulence,
+            parked=None if operates else Parked(idling=True),
+            safety=0.0,
+        )
 
 
-def _operation(site: Site, return_period: float, speeds: list[float]) -> Iterator[dict]:
+def _operation(site: Site, return_period: float, speeds: list[float]) -> Iterator[LoadCase]:
     """Extreme turbulence in the expected sea (1.3), and the severe sea at each wind speed (1.6)."""
     seas = expected_sea(site.model, site.to_hub, np.array(speeds))
-    for speed, height, period in zip(speeds, *seas, strict=True):
-        extreme = {"turbulence": _extreme_turbulence(site, speed), "safety": NORMAL}
-        yield {"design_case": "1.3", "speed": speed, "height": height, "period": period, **extreme}
+    for state in zip(speeds, *seas, strict=True):
+        turbulence = _extreme_turbulence(site, state[0])
+        yield _load_case(site, "1.3", state, turbulence=turbulence, safety=NORMAL)
     for line in site_isolines(site, return_period, speeds):
-        yield {
-            "design_case": "1.6",
-            "speed": line.hub_wind_speed,
-            "height": line.max_hs,
-            "period": line.tp_at_max_hs,
-            "turbulence": site.turbulence,
-            "safety": NORMAL,
-        }
+        state = line.hub_wind_speed, line.max_hs, line.tp_at_max_hs
+        yield _load_case(site, "1.6", state, turbulence=site.turbulence, safety=NORMAL)
 
 
 def _extreme_turbulence(site: Site, speed: float) -> float:
@@ -186,7 +184,7 @@ def _extreme_turbulence(site: Site, speed: float) -> float:
     return scale * turbulence_sigma(name, "ETM", speed, wind_class, annual) / speed
 
 
-def _parked(site: Site, return_period: float) -> Iterator[dict]:
+def _parked(site: Site, return_period: float) -> Iterator[LoadCase]:
     """Idling in extreme wind in the highest sea: DLC 6.1, 6.2 and 6.3."""
     for design_case, years, errors, safety in (
         ("6.1", return_period, _SMALL, NORMAL),
@@ -197,17 +195,17 @@ def _parked(site: Site, return_period: float) -> Iterator[dict]:
         if site.wind_class:
             fraction = _ONE_YEAR if years == 1 else 1.0
             speed = fraction * _HOURLY * REFERENCE_SPEED[site.wind_class.upper()]
-        _, height, period = highest_sea(site.model, site_reliability_index(site, years))
+        state = speed, *highest_sea(site.model, site_reliability_index(site, years))[1:]
         for error in errors:
-            yield {
-                "design_case": design_case,
-                "speed": speed,
-                "height": height,
-                "period": period,
-                "turbulence": _EXTREME_INTENSITY,
-                "parked": Parked(yaw_error=float(error), idling=True),
-                "safety": safety,
-            }
+            parked = Parked(yaw_error=float(error), idling=True)
+            yield _load_case(
+                site,
+                design_case,
+                state,
+                turbulence=_EXTREME_INTENSITY,
+                parked=parked,
+                safety=safety,
+            )
 
 
 def load_case_label(case: LoadCase) -> str:

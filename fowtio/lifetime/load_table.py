@@ -72,9 +72,14 @@ class LoadTable:
         return max(HOURS_PER_YEAR, sum(case.hours for case in self.all_cases))
 
     @property
+    def hours(self) -> np.ndarray:
+        """Hours (s,) of the load cases in a year."""
+        return np.array([case.hours for case in self.cases])
+
+    @property
     def probability(self) -> np.ndarray:
         """Fractions (s,) of the time."""
-        return np.array([case.hours for case in self.cases]) / self.year
+        return self.hours / self.year
 
     def doubt(self) -> str:
         """Return a sentence on the failed load cases; empty without any."""
@@ -110,7 +115,7 @@ class LoadTable:
         Damage accumulates at fixed points of a section. A resultant therefore has one direction for
         all load cases, that with the largest sum.
         """
-        found, hours = self.statistics, np.array([[case.hours] for case in self.cases])
+        found, hours = self.statistics, self.hours[:, None]
         damage = hours * found.equivalent**found.exponent
         for name in found.cross_moments:
             around = hours * self.dels(name) ** found.exponent[found.index(name)]
@@ -129,10 +134,13 @@ class LoadTable:
     def take(self, keep: Callable[[LoadCase], bool]) -> LoadTable:
         """Return the rows whose load cases meet a condition."""
         rows = [k for k, case in enumerate(self.cases) if keep(case)]
-        cases = tuple(self.cases[k] for k in rows)
-        moorings = tuple(self.moorings[k] for k in rows if self.moorings)
-        table = replace(self, cases=cases, statistics=self.statistics.take(rows), moorings=moorings)
-        return replace(table, members=self.members and self.members.take(rows))
+        return replace(
+            self,
+            cases=tuple(self.cases[k] for k in rows),
+            statistics=self.statistics.take(rows),
+            moorings=tuple(self.moorings[k] for k in rows if self.moorings),
+            members=self.members and self.members.take(rows),
+        )
 
 
 def load_table(

@@ -175,8 +175,7 @@ def _solve_point(
         if errors := [str(alert) for alert in before if has_errors([alert], case.name)]:
             rows[case] = Row(failure=" ".join(errors))
     with suppress(*_FAILURES):  # the rest is then solved one by one
-        for case, row in _rows(assembly.with_cases([c for c in valid if c not in rows]), kept):
-            rows[case] = row
+        rows.update(_rows(assembly.with_cases([c for c in valid if c not in rows]), kept))
     for case in (case for case in valid if case not in rows):
         try:
             rows.update(_rows(assembly.with_cases([case]), kept))
@@ -200,9 +199,16 @@ def _rows(assembly: OperatingPoints, kept: _Kept) -> Iterator[tuple[LoadCase, Ro
         moored = kept.ropes is not None and assembly.model.mooring is not None
         moorings = mooring_loads(item, kept.ropes or ()) if moored else None
         alerts = loads_alerts(assembly.model, [item])
-        row = Row(item.all_statistics, moorings, alerts, simulated=simulated)
-        row = replace(row, members=member_stresses(item))
-        yield item.case, replace(row, gains=gains(item)) if kept.gains else row
+        members, own_gains = member_stresses(item), gains(item) if kept.gains else None
+        row = Row(
+            item.all_statistics,
+            moorings,
+            alerts,
+            gains=own_gains,
+            simulated=simulated,
+            members=members,
+        )
+        yield item.case, row
 
 
 _STORED = Row, Statistics, Alert, Gains, ConstantMatrices

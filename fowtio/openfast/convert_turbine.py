@@ -9,7 +9,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from fowtio.formats.deck.layouts import BLADE, ELASTODYN_MAIN, SERVO
-from fowtio.formats.deck.turbine.servodyn import control_files, dof_mode
+from fowtio.formats.deck.turbine.servodyn import CONTROL_PARTS, control_files, dof_mode
 from fowtio.formats.openfast.edit import set_table
 from fowtio.formats.openfast.input import InputFile, is_rule, read_input
 from fowtio.openfast.forms import filled, form, with_rows, write_moved
@@ -35,7 +35,6 @@ SIMULATION CONTROL: Echo=False QuasiStaticInit=False rhoinf quadrature=2 refine=
     tngt_stf_fd=DEFAULT tngt_stf_comp=DEFAULT tngt_stf_pert=DEFAULT tngt_stf_difftol=DEFAULT
     RotStates=True
 """
-_PARTS = {"blade": "B", "nacelle": "N", "tower": "T", "platform": "S"}
 
 
 def convert_elastodyn(path: Path, folder: Path, aerodyn: InputFile | None) -> str:
@@ -123,7 +122,7 @@ def convert_servodyn(path: Path, folder: Path, elastodyn: Path) -> str:
     if not source.has("PitNeut(1)") and source.integer("PCMode") == 0:  # the initial pitch is held
         initial = read_input(elastodyn, ELASTODYN_MAIN)
         values = {f"PitNeut({k})": initial.text(f"BlPitch({k})") for k in (1, 2, 3)}
-    for part, letter in _PARTS.items():
+    for letter, part in CONTROL_PARTS.items():
         files = [file for file, carrier in control_files(source) if carrier == part]
         names = [
             write_moved(_structural_control(read_input(file)), file, folder, f"StC_{part}{k}.dat")

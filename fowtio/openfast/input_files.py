@@ -27,6 +27,7 @@ from fowtio.formats.deck.layouts import (
     with_distinct_names,
 )
 from fowtio.formats.deck.seastate import DeckSea
+from fowtio.formats.deck.turbine.elastodyn import STRUCTURE_FLAGS
 from fowtio.formats.deck.turbine.servodyn import ServoDyn
 from fowtio.formats.openfast.edit import moved, set_channels, set_values
 from fowtio.formats.openfast.input import InputFile, read_input, unquote
@@ -36,7 +37,6 @@ from fowtio.openfast.controller import ControllerChoice
 from fowtio.openfast.forms import FORMS
 from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
 from fowtio.openfast.turbsim import turbsim_input
-from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.environment.wind_grid import CLEARANCE
@@ -46,15 +46,6 @@ STEP = 0.25  # s, default output step
 _MINIMUM_PERIOD = 200.0  # s; shorter realisations do not resolve the wave spectrum
 _FASTEST_WAVE = 3.0  # rad/s; shorter waves have less than 0.5 % of a sea's variance at Tp 8 s
 MOTIONS = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
-_FREE = dict(
-    zip(PLATFORM_DOFS, (f"Ptfm{n}DOF" for n in ("Sg", "Sw", "Hv", "R", "P", "Y")), strict=True)
-)
-_FREE |= {
-    "tower_fa1": "TwFADOF1",
-    "tower_fa2": "TwFADOF2",
-    "tower_ss1": "TwSSDOF1",
-    "tower_ss2": "TwSSDOF2",
-}
 STRUCTURAL_CHANNELS = (
     *MOTIONS,
     *("TTDspFA", "TTDspSS", "NcIMUTAxs", "NcIMUTAys", "NcIMUTAzs"),
@@ -284,7 +275,9 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
     controlled, parked = point.controlled is not None, run.case.parked
     pitch = float(mean["BldPitch1"]) if controlled else pitch
     values = {
-        _FREE[d]: "True" for d in point.system.dofs if d in _FREE.keys() - point.system.constrained
+        STRUCTURE_FLAGS[d]: "True"
+        for d in point.system.dofs
+        if d in STRUCTURE_FLAGS.keys() - point.system.constrained
     }
     values |= {
         "GenDOF": str(controlled or (parked is not None and parked.idling)),

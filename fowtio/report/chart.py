@@ -16,6 +16,8 @@ from typing import Literal, NamedTuple, TypedDict
 import numpy as np
 from numpy.typing import ArrayLike
 
+from fowtio.report.table import SUPERSCRIPT
+
 BLUE, ORANGE, GREEN = "#0072B2", "#D55E00", "#009E73"
 PURPLE, AMBER, SKY = "#CC79A7", "#E69F00", "#56B4E9"
 COLOURS = (BLUE, ORANGE, GREEN, PURPLE, AMBER, SKY)
@@ -261,7 +263,6 @@ def single_panel(
     *,
     width: float = SMALL,
     height: float = Plot.height,
-    note: str = "",
 ) -> Panel:
     """Return a panel with one plot.
 
@@ -270,7 +271,7 @@ def single_panel(
     if isinstance(x, str):
         x = linear_axis(np.concatenate([c.x for c in curves]), zero=False, label=x, margin=0.0)
     y = y or linear_axis(np.concatenate([c.y for c in curves]))
-    plot = Plot(curves=curves, y=y, height=height, note=note)
+    plot = Plot(curves=curves, y=y, height=height)
     return Panel(title=title, x=x, plots=[plot], width=width)
 
 
@@ -296,7 +297,8 @@ def scaled_panel(
 
 def paths(lines: Iterable[ArrayLike], **style) -> Curve:
     """Return several lines (n, 2) as one curve with gaps."""
-    x, y = np.vstack([np.vstack([line, [np.nan, np.nan]]) for line in lines]).T
+    with_gaps = (np.vstack([line, [np.nan, np.nan]]) for line in lines)
+    x, y = np.vstack([np.zeros((0, 2)), *with_gaps]).T
     return Curve(x=x, y=y, **style)
 
 
@@ -306,19 +308,17 @@ def circle(radius: float) -> np.ndarray:
     return radius * np.column_stack([np.cos(angle), np.sin(angle)])
 
 
-def bars(
-    x: np.ndarray, top: ArrayLike, width: float, label: str, colour: str, bottom: ArrayLike = 0.0
-) -> Curve:
+def bars(x: np.ndarray, top: ArrayLike, width: float, label: str, colour: str) -> Curve:
     """Return vertical bars centred at `x` (n), with a width in the unit of `x`."""
     edges = np.ravel(x[:, None] + [-width / 2, width / 2, np.nan])
-    y, low = (np.repeat(np.broadcast_to(end, x.shape), 3) for end in (top, bottom))
-    return Curve(x=edges, y=y, low=low, label=label, colour=colour, opacity=1.0)
+    y = np.repeat(top, 3)
+    return Curve(x=edges, y=y, low=np.zeros_like(edges), label=label, colour=colour, opacity=1.0)
 
 
-def horizontal_line(x: Axis, y: float, colour: str, dash: str = SOLID, label: str = "") -> Curve:
+def horizontal_line(x: Axis, y: float, colour: str, label: str = "") -> Curve:
     """Return a line at a constant `y` over a whole x axis."""
     ends = np.array([x.low, x.high])
-    return Curve(x=ends, y=np.full(2, y), colour=colour, dash=dash, label=label, width=1.2)
+    return Curve(x=ends, y=np.full(2, y), colour=colour, label=label, width=1.2)
 
 
 def without_jumps(phase: np.ndarray) -> np.ndarray:
@@ -366,5 +366,5 @@ def _log_tick(value: float) -> str:
         return f"{value:.6g}"
     exponent = math.floor(math.log10(value) + 1e-9)
     factor = round(value / 10**exponent)
-    power = "10" + "".join("⁻⁰¹²³⁴⁵⁶⁷⁸⁹"["-0123456789".index(c)] for c in str(exponent))
+    power = "10" + str(exponent).translate(SUPERSCRIPT)
     return power if factor == 1 else f"{factor}·{power}"

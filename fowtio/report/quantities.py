@@ -149,6 +149,11 @@ def tension_channels(names: Sequence[str]) -> list[int]:
     return [k for k, name in enumerate(names) if _TENSION.fullmatch(name)]
 
 
+def tension_names(names: Iterable[str]) -> list[str]:
+    """Return the names of the `tension_channels`."""
+    return list(filter(_TENSION.fullmatch, names))
+
+
 def unique_labels(paths: Sequence[str | Path]) -> list[str]:
     """Return a short label for every path: its name, with folders where names repeat."""
     whole = [Path(p).absolute() for p in paths]

@@ -45,7 +45,7 @@ DECIMALS = {
     "mm": 1,
 }
 _EXPONENTIAL = re.compile(r"(?<![\w./\\])(?<!\w-)\d(?:\.\d+)?e[-+−]\d\d+(?![\w/\\]|\.\w)")
-_SUPERSCRIPT = str.maketrans("-0123456789", "⁻⁰¹²³⁴⁵⁶⁷⁸⁹")
+SUPERSCRIPT = str.maketrans("-0123456789", "⁻⁰¹²³⁴⁵⁶⁷⁸⁹")
 _SPACE = "\N{NARROW NO-BREAK SPACE}"
 _OPTION = r"(?<![\w-])--[a-z]"
 _SENTENCE_END = re.compile(r"(?<=\.) (?=[A-Z-])")
@@ -198,7 +198,7 @@ class Table:
         for k, column in enumerate(self.columns):
             words = column.name.replace("-", "- ") if "-" in separators else column.name
             narrow = 1 if "-" in separators else min(len(column.name), _NARROW)
-            cells = [_unit_heading(column), *words.split(), *(row[k] for row in body)]
+            cells = [*_unit_heading(column), *words.split(), *(row[k] for row in body)]
             out.append(max(*map(len, cells), narrow))
         return out
 
@@ -220,11 +220,11 @@ class Table:
 
         heads = []
         for k, width in widths.items():
-            unit = _unit_heading(self.columns[k])
-            heads.append([*_wrapped(self.columns[k].name, width), *([unit] if unit else [])])
+            column = self.columns[k]
+            heads.append(_wrapped(column.name, width) + _unit_heading(column))
         height = max(map(len, heads))
         above = lines([[""] * (height - len(head)) + head for head in heads])
-        rule = "─" * (sum(widths.values()) + 2 * (len(widths) - 1))
+        rule = "─" * _total(list(widths.values()))
         body = (lines([_wrapped(row[k], widths[k]) for k in widths]) for row in self.text())
         return "\n".join([*above, rule, *(line for row in body for line in row)])
 
@@ -298,8 +298,9 @@ def has_mark(row: tuple) -> bool:
     return any(isinstance(cell, Doubtful) or str(cell).endswith(MARK) for cell in row)
 
 
-def _unit_heading(column: Column) -> str:
-    return f"[{column.unit}]" if column.unit not in ("", ROW) else ""
+def _unit_heading(column: Column) -> list[str]:
+    """Return the line below the name of a column, if it has one unit."""
+    return [f"[{column.unit}]"] if column.unit not in ("", ROW) else []
 
 
 def _wrapped(text: str, width: int) -> list[str]:
@@ -392,6 +393,21 @@ def table_of(
     return Table(name=name, title=title, columns=columns(*cells), rows=rows, note=note)
 
 
+def table_of_columns(name: str, title: str, values: Mapping[str, Iterable], note: str) -> Table:
+    """Return a table from the values of its columns, by heading."""
+    rows = tuple(zip(*values.values(), strict=True))
+    return Table(name=name, title=title, columns=columns(*values), rows=rows, note=note)
+
+
+def table_of_records(
+    name: str, title: str, records: Sequence[Mapping[str, Any]], note: str = ""
+) -> Table:
+    """Return a table whose rows map headings, written as in `columns`, to cells."""
+    headings = dict.fromkeys(heading for record in records for heading in record)
+    rows = tuple(tuple(map(record.get, headings)) for record in records)
+    return Table(name=name, title=title, columns=columns(*headings), rows=rows, note=note)
+
+
 def joined(name: str, title: str, label: str, tables: Sequence[tuple[str, Table]]) -> Table:
     """Return tables of one kind as one; a first column with the heading `label` has their keys."""
     columns = tuple(dict.fromkeys(c for _, t in tables for c in t.columns))
@@ -456,7 +472,7 @@ def typeset_numbers(text: str) -> str:
         mantissa, exponent = found[0].replace("−", "-").split("e")
         if -4 <= int(exponent) < 6:
             return f"{Decimal(mantissa).scaleb(int(exponent)):,f}".replace(",", _SPACE)
-        return f"{mantissa}{_SPACE}×{_SPACE}10{str(int(exponent)).translate(_SUPERSCRIPT)}"
+        return f"{mantissa}{_SPACE}×{_SPACE}10{str(int(exponent)).translate(SUPERSCRIPT)}"
 
     return _EXPONENTIAL.sub(typeset, text)
 

@@ -14,11 +14,11 @@ from fowtio.report.document import EXPLORER, Document, Verbatim
 from fowtio.report.folder import write_document
 from fowtio.report.quantities import unique_labels
 from fowtio.report.table import Table, joined, marked
-from fowtio.results.explorer.page import write_beside_report
-from fowtio.results.farm import run_farm
+from fowtio.results.explorer.page import write_explorer
+from fowtio.results.farm import FarmResults, run_farm
 from fowtio.results.report.farm import farm_document
 from fowtio.results.report.run import run_document
-from fowtio.results.study_results import run_study
+from fowtio.results.study_results import StudyResults, run_study
 from fowtio.study.building.farm import build_farm
 from fowtio.study.study_file import Study, load
 
@@ -78,24 +78,22 @@ def _subfolder(out: Path | None, label: str) -> Path:
 def _run(
     study: Study, folder: Path, figures: bool, images: bool, sheets: bool, pdf: bool
 ) -> Document:
+    results: FarmResults | StudyResults
+    explorer = {}
     if study.farm is not None:
-        farm = run_farm(build_farm(study))
-        document = farm_document(farm, "report")
-        solved = bool(farm.loads)
-        attachments = {}
+        results = run_farm(build_farm(study))
+        document = farm_document(results, "report")
     else:
         results = run_study(study.with_needed_linearisations())
         document = run_document(results, sheets=sheets)
-        solved = bool(results.loads)
-        attachments = dict(document.attachments)
         if figures and document.passed:
-            attachments[EXPLORER] = partial(write_beside_report, results)
-    if not solved:
+            explorer[EXPLORER] = partial(write_explorer, [results], brief=True)
+    if not results.loads:
         return document
     document = replace(
         document,
         cover=document.cover if figures else None,
-        attachments=attachments,
+        attachments={**document.attachments, **explorer},
         data={**document.data, "folder": folder},
     )
     return write_document(document, folder, figures=figures, images=images, pdf=pdf)

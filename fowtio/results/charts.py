@@ -22,16 +22,16 @@ from fowtio.report.chart import (
 )
 from fowtio.report.quantities import (
     CHANNEL_DOFS,
+    MOTIONS,
     display_unit,
     panel_label,
     squared,
-    tension_channels,
+    tension_names,
     worth_drawing,
 )
 from model.describe import brief_repr
 
-_MAIN = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
-_LOADS = ("NcIMUTAxs", "TwrBsMyt")
+_MAIN = (*MOTIONS[:6], "NcIMUTAxs", "TwrBsMyt")  # the six of the platform, and two loads
 _MAX_PERIOD = 40.0  # s; longer periods hold no wave energy
 TRANSFER_DECADES, SPECTRUM_DECADES = 3.5, 4.5  # shown on logarithmic axes
 _LABELS = {"Hz": "Frequency [Hz]", "rad/s": "Frequency [rad/s]", "s": "Period [s]"}
@@ -160,9 +160,8 @@ def _channel_units(
         for c in curves:
             for name, values in zip(c.names, np.nan_to_num(np.abs(c.values)).T, strict=True):
                 size[name] = max(size[name], amplitude(values, c.omega))
-        lines = [list(units)[k] for k in tension_channels(list(units))]
-        main = [name for name in (*_MAIN, *_LOADS) if name in units]
-        main += sorted(lines, key=lambda name: -size[name])[:1]
+        main = [name for name in _MAIN if name in units]
+        main += sorted(tension_names(units), key=lambda name: -size[name])[:1]
         kept = worth_drawing(
             main, [units[name] for name in main], np.array([size[name] for name in main])
         )

@@ -222,14 +222,14 @@ def _statistics(statistics: Statistics) -> dict[str, xr.Variable]:
 def _points(assembly: OperatingPoints) -> dict[str, xr.Variable]:
     points, names, dofs = assembly.points, _modes(assembly), _dofs(assembly)
     square, by_mode = "operating_point dof dof_column", "operating_point mode"
-    shape = np.full((len(points), len(dofs), len(names)), np.nan, dtype=complex)
-    period, damping = np.full((2, len(points), len(names)), np.nan)
-    for i, point in enumerate(points):
-        at = [names.index(n) for n in point.modes.names]
+    period, damping, shape = [], [], []
+    for point in points:
+        modes = point.modes
         with np.errstate(divide="ignore"):  # a motion without stiffness
-            period[i, at] = 2 * np.pi / point.modes.frequency
-        damping[i, at] = point.modes.damping_ratio
-        shape[i][:, at] = _aligned(point.modes.shape.T, point.system.dofs, dofs).T
+            period.append(_aligned(2 * np.pi / modes.frequency, modes.names, names))
+        damping.append(_aligned(modes.damping_ratio, modes.names, names))
+        by_dof = _aligned(modes.shape.T.astype(complex), point.system.dofs, dofs).T
+        shape.append(_aligned(by_dof, modes.names, names))
     offset = [_on_dofs(np.array([*p.mean_offset.values()]), p.system.dofs, dofs) for p in points]
     speed = [p.turbine.rotor_speed for p in points]
     matrices = {
@@ -290,8 +290,7 @@ def _moorings(assembly: OperatingPoints) -> dict[str, xr.Variable]:
     if system is None:
         return {}
     point, line = "operating_point", "operating_point line"
-    profiles = [line_profiles(system, s) for s in states]
-    shapes, tensions = ([profile[k] for profile in profiles] for k in (0, 1))
+    shapes, tensions = zip(*(line_profiles(system, s) for s in states), strict=True)
     offset, force, moved = force_offset_curve(system, 0.0, [s.offset for s in states])
     out = {
         "line": variable("line", [str(n) for n in system.line_names], "mooring line"),
@@ -315,21 +314,16 @@ def _moorings(assembly: OperatingPoints) -> dict[str, xr.Variable]:
             "N",
         ),
     }
-    for key, name, dims, text, unit in (
-        (
-            "fairlead_tension",
-            "",
-            line,
-            "static tension at end B, the fairlead of a whole line",
-            "N",
-        ),
-        ("anchor_tension", "", line, "static tension at end A, the anchor of a whole line", "N"),
-        ("grounded_length", "", line, "length on the seabed", "m"),
-        ("tension_gradient", "", f"{line} motion", "fairlead tension per motion", "N/m, N/rad"),
-        ("force", "mooring_", f"{point} motion", "force of the moorings", "N, N m"),
-        ("stiffness", "mooring_", f"{point} motion motion_column", "mooring stiffness", _MATRIX),
+    for name, dims, text, unit in (
+        ("fairlead_tension", line, "static tension at end B, the fairlead of a whole line", "N"),
+        ("anchor_tension", line, "static tension at end A, the anchor of a whole line", "N"),
+        ("grounded_length", line, "length on the seabed", "m"),
+        ("tension_gradient", f"{line} motion", "fairlead tension per motion", "N/m, N/rad"),
+        ("mooring_force", f"{point} motion", "force of the moorings", "N, N m"),
+        ("mooring_stiffness", f"{point} motion motion_column", "mooring stiffness", _MATRIX),
     ):
-        out[name + key] = variable(dims, [getattr(s, key) for s in states], text, unit)
+        values = [getattr(s, name.removeprefix("mooring_")) for s in states]
+        out[name] = variable(dims, values, text, unit)
     return out
 
 

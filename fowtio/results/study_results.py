@@ -193,13 +193,11 @@ def analyse(
     require_type("model", model, Model, "the Model that fowtio.build(study) returns")
     require_type("cases", cases, Iterable | None, "a list of fowtio.LoadCase")
     require_type("settings", settings, Settings | None, "fowtio.Settings")
-    source = model.source
     if cases is None:
-        cases = source.load_cases if source else ()
+        cases = model.source.load_cases if model.source else ()
     if not (cases := tuple(cases)):
         raise ModelError("there are no load cases to analyse; pass a list of fowtio.LoadCase")
-    settings = settings or (source.study.settings if source else Settings())
-    assembly = assemble_model(model, cases, settings)
+    assembly = assemble_model(model, cases, settings or model.settings)
     return StudyResults.of(assembly, solve_cases(assembly))
 
 

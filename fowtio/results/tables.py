@@ -21,7 +21,7 @@ from fowtio.report.quantities import (
     dof_label,
     tension_channels,
 )
-from fowtio.report.table import ROW, Column, Table, columns, damping_cell
+from fowtio.report.table import ROW, Column, Table, columns, damping_cell, table_of_records
 from fowtio.study.study_file import SETTINGS
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.force import ConstantMatrices
@@ -160,35 +160,21 @@ def conditions(assembly: OperatingPoints) -> Table:
 
 def summary(loads: Sequence[LoadCaseResult]) -> Table:
     """Return main motions, tower-base moment and largest tension of every load case."""
-    figures = [_key_figures(item) for item in loads]
-    return Table(
-        name="summary",
-        title="Key figures",
-        columns=columns("Load case", *figures[0]),
-        rows=tuple((i.case.name, *f.values()) for i, f in zip(loads, figures, strict=True)),
-        note=f"{WORST_DIRECTION} {_extremes(loads[0])}",
-    )
+    note = f"{WORST_DIRECTION} {_extremes(loads[0])}"
+    return table_of_records("summary", "Key figures", list(map(_key_figures, loads)), note)
 
 
 def main_loads(loads: Sequence[LoadCaseResult]) -> Table:
     """Return the DELs of tower base, blade root and mooring lines, and the blade's extreme."""
-    figures = [_main_loads(item) for item in loads]
-    headings = list(dict.fromkeys(heading for each in figures for heading in each))
-    return Table(
-        name="main_loads",
-        title="Damage-equivalent loads (DEL) and blade loads",
-        columns=columns("Load case", *headings),
-        rows=tuple(
-            (item.case.name, *map(each.get, headings))
-            for item, each in zip(loads, figures, strict=True)
-        ),
-        note=f"{del_note(loads[0].settings)} The tower-base moment is that of the worst direction.",
-    )
+    title = "Damage-equivalent loads (DEL) and blade loads"
+    note = f"{del_note(loads[0].settings)} The tower-base moment is that of the worst direction."
+    return table_of_records("main_loads", title, list(map(_main_loads, loads)), note)
 
 
-def _main_loads(item: LoadCaseResult) -> dict[str, float]:
+def _main_loads(item: LoadCaseResult) -> dict[str, object]:
     """Return one row of `main_loads` by column heading, in engineering units."""
-    out, found = {}, item.all_statistics
+    found = item.all_statistics
+    out: dict[str, object] = {"Load case": item.case.name}
     for name in (BASE_MOMENT, "RootMyb1", "RootMxb1"):
         if name in found.names:
             k, label = found.index(name), channel_label(name)
@@ -202,9 +188,10 @@ def _main_loads(item: LoadCaseResult) -> dict[str, float]:
     return out
 
 
-def _key_figures(item: LoadCaseResult) -> dict[str, float]:
+def _key_figures(item: LoadCaseResult) -> dict[str, object]:
     """Return one row of `summary` by column heading, in engineering units."""
-    out, found = {}, item.all_statistics
+    found = item.all_statistics
+    out: dict[str, object] = {"Load case": item.case.name}
     for name, figure in (
         (OFFSET, "mean"),
         (OFFSET, "std"),
@@ -219,9 +206,8 @@ def _key_figures(item: LoadCaseResult) -> dict[str, float]:
             unit, factor = display_unit(found.units[k])
             heading = f"{channel_label(name)}, {figure} [{unit}]"
             out[heading] = float(getattr(found, figure)[k]) * factor
-    if lines := tension_channels(item.statistics.names):
-        highest = item.statistics.maximum[lines].max()
-        out["Expected maximum tension [kN]"] = float(highest) * 1e-3
+    if lines := tension_channels(found.names):
+        out["Expected maximum tension [kN]"] = float(found.maximum[lines].max()) * 1e-3
     return out
 
 
@@ -264,20 +250,14 @@ def natural_periods(assembly: OperatingPoints, *, without_memory: bool = False) 
     if without_memory:
         headings += " | Period with infinite-frequency added mass [s]"
     closed = any(ROTOR_SIGNALS[0] in point.system.dofs for point in assembly.points)
-    rows = [
-        (
-            assembly.label(point),
-            dof_label(name),
-            _period(frequency),
-            float(frequency) / (2 * np.pi),
-            damping_cell(point.modes.damping_ratio[k]),
-            *([_period(point.modes.frequency_infinite[k])] if without_memory else []),
-        )
-        for point in assembly.points
-        for k, (name, frequency) in enumerate(
-            zip(point.modes.names, point.modes.frequency, strict=True)
-        )
-    ]
+    rows = []
+    for point in assembly.points:
+        modes = point.modes
+        for k, omega in enumerate(modes.frequency.tolist()):
+            cells = [_period(omega), omega / (2 * np.pi), damping_cell(modes.damping_ratio[k])]
+            if without_memory:
+                cells.append(_period(modes.frequency_infinite[k]))
+            rows.append((assembly.label(point), dof_label(modes.names[k]), *cells))
     return Table(
         name="natural_periods",
         title="Natural periods",
@@ -296,12 +276,8 @@ def natural_periods(assembly: OperatingPoints, *, without_memory: bool = False) 
 def published_periods(assembly: OperatingPoints) -> Table | None:
     """Return the natural periods and the published ones; None without any."""
     point, source = assembly.points[0], assembly.model.source
-    periods = {
-        name: (2 * np.pi / float(frequency), 2 * np.pi / float(infinite))
-        for name, frequency, infinite in zip(
-            point.modes.names, point.modes.frequency, point.modes.frequency_infinite, strict=True
-        )
-    }
+    frequencies = np.column_stack([point.modes.frequency, point.modes.frequency_infinite])
+    periods = dict(zip(point.modes.names, (2 * np.pi / frequencies).tolist(), strict=True))
     rows = tuple(
         (
             dof_label(name),
@@ -347,26 +323,26 @@ def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     )
 
 
-def mean_offsets(assembly: OperatingPoints, *, rotor: bool = False) -> Table:
-    """Return the equilibrium of every operating point, optionally with the `ROTOR_DOFS`."""
-    offsets = [p.mean_offset for p in assembly.points]
-    units = {
-        dof: display_unit(dof_unit(dof))
-        for offset in offsets
-        for dof in offset
-        if dof not in ROTOR_SIGNALS and (rotor or dof not in ROTOR_DOFS)
-    }
-    return Table(
-        name="mean_offsets",
-        title="Mean offsets without waves",
-        columns=columns("Operating point", *(f"{dof_label(d)} [{units[d][0]}]" for d in units)),
-        rows=tuple(
-            (assembly.label(point), *(offset.get(d, 0.0) * units[d][1] for d in units))
-            for point, offset in zip(assembly.points, offsets, strict=True)
-        ),
-        note="Equilibrium in the mean wind and current. The means of a load case also include "
-        "wave drift and the effect of the motions.",
+def mean_offsets(assembly: OperatingPoints) -> Table:
+    """Return the equilibrium of every operating point."""
+    dofs = [dof for p in assembly.points for dof in p.mean_offset if dof not in ROTOR_SIGNALS]
+    rows = [
+        {"Operating point": assembly.label(p), **offset_cells(p, dofs)} for p in assembly.points
+    ]
+    note = (
+        "Equilibrium in the mean wind and current. The means of a load case also include "
+        "wave drift and the effect of the motions."
     )
+    return table_of_records("mean_offsets", "Mean offsets without waves", rows, note)
+
+
+def offset_cells(point: OperatingPoint, dofs: Iterable[str]) -> dict[str, float]:
+    """Return the mean offsets by column heading, in engineering units."""
+    cells, offset = {}, point.mean_offset
+    for dof in dofs:
+        unit, factor = display_unit(dof_unit(dof))
+        cells[f"{dof_label(dof)} [{unit}]"] = offset.get(dof, 0.0) * factor
+    return cells
 
 
 def is_simulated(item: LoadCaseResult) -> bool:
@@ -388,7 +364,7 @@ def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
     return Table(
         name="rotor_operation",
         title="Rotor in operation",
-        columns=columns("Load case", "Signal", "Mean", "Std", "Expected min", "Expected max"),
+        columns=columns("Load case | Signal | Mean | Std | Expected min | Expected max"),
         rows=tuple(rows),
         note="Simulated in closed loop with the motion of the hub. The torque is that of the "
         f"high-speed shaft. Extremes in {loads[0].settings.duration:g} s.",
@@ -508,15 +484,11 @@ def statistics_table(item: LoadCaseResult) -> Table:
         title=f"Statistics, {item.case.name}",
         case=item.case.name,
         columns=columns(
-            "Channel",
-            "Quantity",
-            "Unit",
+            "Channel | Quantity | Unit",
             *headings,
-            "Zero-crossing period [s]",
-            "Spectrum peak period [s]",
+            "Zero-crossing period [s] | Spectrum peak period [s]",
             *by_cause,
-            "Wöhler exponent",
-            f"DEL [{ROW}]",
+            f"Wöhler exponent | DEL [{ROW}]",
         ),
         rows=tuple(rows),
         note=f"{_extremes(item)} {del_note(item.settings)} No peak period is given for a channel "

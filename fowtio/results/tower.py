@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -167,7 +167,6 @@ def tower_report(path: str | Path) -> TowerReport:
         floating, floating_notes = _floating(structure, head, deck)
     except ValueError as error:
         raise ModelError(f"{path}: {error}") from None
-    pairs = [clamped_frequencies(structure, TOWER_MODES[k : k + 2]) for k in (0, 2)]
     alone = [clamped_frequencies(structure, (name,))[0] for name in ("tower_fa1", "tower_ss1")]
     inputs = deck.not_modelled if deck else account("elastodyn", path)
     structural = [entry for entry in inputs if entry.module != "seastate"]
@@ -179,7 +178,7 @@ def tower_report(path: str | Path) -> TowerReport:
         head=head,
         clamped=clamped,
         floating=floating,
-        deck_frequency=np.concatenate(pairs),
+        deck_frequency=_frequencies(structure),
         deck_first_alone=np.array(alone),
         notes=(*notes, *floating_notes, *notes_of(alerts)),
         alerts=alerts,
@@ -206,8 +205,12 @@ def _read(path: Path) -> tuple[Deck | None, TurbineStructure, list[str]]:
 def _modes(structure: TurbineStructure, shapes: TowerShapes) -> FittedModes:
     fit = fit_polynomials(shapes)
     fitted = replace(structure, tower=with_modes(structure.tower, fit))
-    pairs = [clamped_frequencies(fitted, TOWER_MODES[k : k + 2]) for k in (0, 2)]
-    return FittedModes(shapes=shapes, fit=fit, fitted_frequency=np.concatenate(pairs))
+    return FittedModes(shapes=shapes, fit=fit, fitted_frequency=_frequencies(fitted))
+
+
+def _frequencies(structure: TurbineStructure) -> np.ndarray:
+    """Return the clamped frequencies (4,) [rad/s] with both polynomials of each direction."""
+    return np.concatenate([clamped_frequencies(structure, TOWER_MODES[k : k + 2]) for k in (0, 2)])
 
 
 def _floating(
@@ -347,12 +350,7 @@ def _data(report: TowerReport) -> dict[str, Any]:
             "frequency_hz": dict(zip(TOWER_MODES, hertz, strict=True)),
             "first_alone_hz": dict(zip(("tower_fa1", "tower_ss1"), alone, strict=True)),
         },
-        "rotor_nacelle": {
-            "mass": report.head.mass,
-            "centre": report.head.centre,
-            "inertia": report.head.inertia,
-            "hub_height": report.structure.hub_height,
-        },
+        "rotor_nacelle": asdict(report.head) | {"hub_height": report.structure.hub_height},
         "notes": report.notes,
     }
 

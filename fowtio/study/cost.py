@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.study.forms.form import Form, FormTable, Value, defaults_of, entries, entry, read_form
-from fowtio.study.forms.kinds import TEXT, choice, number
+from fowtio.study.forms.kinds import LENGTH, TEXT, choice, number
 from model.sizing.anchors import DRAG_SOILS, PILE_SOILS, SAFETY
 from model.sizing.cost import PlateLayout, Prices
 from model.sizing.energy import Finance
@@ -17,7 +17,7 @@ from model.sizing.families import semisubmersible
 from model.sizing.hull import STEEL_DENSITY, Hull
 from model.sizing.lines import LineType, Water
 
-_LENGTH, _PLAIN, _KG = number("m", above=0), number(above=0), number("EUR/kg", above=0)
+_PLAIN, _KG = number(above=0), number("EUR/kg", above=0)
 _EUR = number("EUR", minimum=0)
 _MASS, _FORCE = number("kg", above=0), number("N", above=0)
 
@@ -38,9 +38,9 @@ class CostFile:
     title: str
     hull: dict[str, float]
     plate_diameter: float | None = entry(
-        "PlateDiameter", _LENGTH, "diameter of the heave plates; DEFAULT: twice the columns'", None
+        "PlateDiameter", LENGTH, "diameter of the heave plates; DEFAULT: twice the columns'", None
     )
-    depth: float = entry("WaterDepth", _LENGTH, "water depth")
+    depth: float = entry("WaterDepth", LENGTH, "water depth")
     density: float = entry("WaterDensity", number("kg/m3", above=0), "density of water", 1025.0)
     gravity: float = entry("Gravity", number("m/s2", above=0), "gravity", 9.80665)
     turbine_mass: float = entry("TurbineMass", _MASS, "mass of rotor, nacelle and tower")
@@ -73,15 +73,15 @@ class CostFile:
 
 _HULL = defaults_of(
     semisubmersible,
-    Value("MainDiameter", "central_diameter", _LENGTH, "diameter of the central column"),
-    Value("MainFreeboard", "central_freeboard", _LENGTH, "central column above still water"),
+    Value("MainDiameter", "central_diameter", LENGTH, "diameter of the central column"),
+    Value("MainFreeboard", "central_freeboard", LENGTH, "central column above still water"),
     Value("NColumns", "columns", number(whole=True, minimum=3), "offset columns, one line each"),
-    Value("ColumnFreeboard", "column_freeboard", _LENGTH, "offset columns above still water"),
-    Value("PlateHeight", "plate_height", _LENGTH, "height of the heave plates"),
-    Value("BraceDiameter", "brace_diameter", _LENGTH, "diameter of braces and pontoons"),
-    Value("ColumnWall", "column_wall", _LENGTH, "wall thickness of columns and heave plates"),
-    Value("MainWall", "central_wall", _LENGTH, "wall thickness of the central column"),
-    Value("BraceWall", "brace_wall", _LENGTH, "wall thickness of braces and pontoons"),
+    Value("ColumnFreeboard", "column_freeboard", LENGTH, "offset columns above still water"),
+    Value("PlateHeight", "plate_height", LENGTH, "height of the heave plates"),
+    Value("BraceDiameter", "brace_diameter", LENGTH, "diameter of braces and pontoons"),
+    Value("ColumnWall", "column_wall", LENGTH, "wall thickness of columns and heave plates"),
+    Value("MainWall", "central_wall", LENGTH, "wall thickness of the central column"),
+    Value("BraceWall", "brace_wall", LENGTH, "wall thickness of braces and pontoons"),
 )
 _LINES = (
     Value("LineMass", "line_mass", number("kg/m", above=0), "mass per length of a line in air"),
@@ -96,8 +96,8 @@ _LINES = (
 )
 _PLATES = defaults_of(
     PlateLayout,
-    Value("PlateLength", "length", _LENGTH, "length of steel plates as delivered"),
-    Value("PlateWidth", "width", _LENGTH, "width of steel plates as delivered"),
+    Value("PlateLength", "length", LENGTH, "length of steel plates as delivered"),
+    Value("PlateWidth", "width", LENGTH, "width of steel plates as delivered"),
     Value("Difficulty", "difficulty", _PLAIN, "difficulty of joining plates"),
 )
 _PRICES = defaults_of(

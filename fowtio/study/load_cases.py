@@ -283,12 +283,12 @@ def _row_sea(row: dict[str, Any], band: tuple[float, float]) -> SeaState:
                 raise ValueError(f"{column.name} is missing")
     if spectrum == "white_noise":
         sea["band"] = band
-    sea["spreading_range"] = row.get("spreading_range", 2 * np.pi)
+    sea["spreading_range"] = row["spreading_range"]
     return SeaState(heading=row["heading"], spreading=row["spreading"], **sea)
 
 
 def _row_current(row: dict[str, Any]) -> Current | None:
-    if not (speed := row.get("current")):
+    if not (speed := row["current"]):
         return None
     if speed == STILL:
         return Current()
@@ -321,7 +321,7 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
 
     def load_case(name, wind_speed, turbulence, line, **more):
         seas = _deck_sea(deck, more) if more["spectrum"] == FROM_DECK else [_row_sea(more, band)]
-        turbine = more.get("turbine", "operating")
+        turbine = more["turbine"]
         parked = turbine != "operating" and (
             wind_speed > 0 or any(more[key] != getattr(Parked, key) for key in _PARKED)
         )
@@ -334,7 +334,7 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
             parked=Parked(idling=turbine == "idling", **{key: more[key] for key in _PARKED})
             if parked
             else None,
-            yaw_error=more.get("yaw_error", 0.0) if wind_speed > 0 and not parked else 0.0,
+            yaw_error=more["yaw_error"] if wind_speed > 0 and not parked else 0.0,
             current=_row_current(more),
             **{
                 key: more[key]

@@ -15,7 +15,18 @@ from fowtio.formats.text import find_file, is_number
 from fowtio.formats.text import number as read_number
 from fowtio.study.cost import CostFile, read_cost
 from fowtio.study.forms.form import Contents, Form, FormTable, Value, entries, entry, read_form
-from fowtio.study.forms.kinds import FILE, FLAG, TEXT, WORDS, Kind, choice, nearest, number, numbers
+from fowtio.study.forms.kinds import (
+    FILE,
+    FLAG,
+    LENGTH,
+    TEXT,
+    WORDS,
+    Kind,
+    choice,
+    nearest,
+    number,
+    numbers,
+)
 from fowtio.study.hull.file import hull_dimensions
 from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, parse_load_cases
 from fowtio.study.site import Site, load_site
@@ -57,7 +68,7 @@ _SITE = Kind(expected="a site file, or the name of one that comes with fowtio", 
 _LIMIT = Kind(expected="a number, reference, reference*0.98, or STAGE*1.15", read=_read_limit)
 _WIND_STEP, _HEIGHTS, _MIN_PROBABILITY = 3.0, (0.0, 1.0, 2.0, 3.5, 20.0), 1e-3
 """Bins of the load cases of a site: wind speed [m/s], edges of Hs [m], minimum probability."""
-_LENGTH, _HZ, _PLAIN = number("m", above=0), number("Hz", above=0), number("m")
+_HZ, _PLAIN = number("Hz", above=0), number("m")
 _COUNT, _WHOLE, _PART = (
     number(whole=True, minimum=1),
     number(whole=True, minimum=0),
@@ -253,19 +264,19 @@ _FURTHER = (
     Value(
         "RefAnchorRadius",
         "anchor_radius",
-        _LENGTH,
+        LENGTH,
         "anchor radius of the reference design, for parametric semisubmersibles",
         None,
     ),
     Value(
         "RefLineLength",
         "line_length",
-        _LENGTH,
+        LENGTH,
         "line length of the reference design; DEFAULT: by surge stiffness",
         None,
     ),
-    Value("TowerDiameter", "tower_diameter", _LENGTH, "outer diameter of the tower base", None),
-    Value("TowerWall", "tower_wall", _LENGTH, "wall thickness of the tower base", None),
+    Value("TowerDiameter", "tower_diameter", LENGTH, "outer diameter of the tower base", None),
+    Value("TowerWall", "tower_wall", LENGTH, "wall thickness of the tower base", None),
 )
 _VARIABLES = (
     Value("Space", "space", TEXT, "name of the space of designs"),
@@ -278,7 +289,7 @@ _VARIABLES = (
     ),
     Value("Lower", "lower", _PLAIN, "smallest value"),
     Value("Upper", "upper", _PLAIN, "largest value"),
-    Value("Spacing", "spacing", _LENGTH, "step between values"),
+    Value("Spacing", "spacing", LENGTH, "step between values"),
     Value("RelativeTo", "relative_to", TEXT, "dimension that is added to the value", None),
 )
 _LIMITS = Value("Limit", "limit", _LIMIT, "limit, also by the reference or the optimum of a stage")

@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.study.forms.form import Contents, FormTable, Value, entries, entry, label
-from fowtio.study.forms.kinds import FILE, FLAG, TEXT, Kind, choice, number, numbers
+from fowtio.study.forms.kinds import FILE, FLAG, LENGTH, TEXT, Kind, choice, number, numbers
 from model.conventions import PLATFORM_DOFS
 from model.hydro.strip.members import FaceDrag, Joint, Members, StripMember
 from model.turbine.control.schedule import TORQUE_LAWS
@@ -50,7 +50,7 @@ def matrix(size: int, unit: str) -> Kind:
 
 MATRIX, FORCE = matrix(6, "SI"), vector(6, "N, N m")
 _POINT, _TUBE, _INERTIA = vector(3, "m"), vector(2, "m"), matrix(3, "kg m2")
-_LENGTH, _MASS = number("m", above=0), number("kg", above=0)
+_MASS = number("kg", above=0)
 _DENSITY, _GRAVITY = number("kg/m3", above=0), number("m/s2", above=0)
 _COEFFICIENT = number(minimum=0)
 DAMPING = ("AddBLin", "AddBQuad")
@@ -133,7 +133,7 @@ COEFFICIENTS = FormTable("NCoef", "coefficients", "COEFFICIENTS", entries(Coeffi
 class Parts:
     """Water, platform, mooring and additional matrices; None leaves a value to the deck."""
 
-    depth: float | None = entry("WtrDpth", _LENGTH, "water depth", None)
+    depth: float | None = entry("WtrDpth", LENGTH, "water depth", None)
     density: float | None = entry("WtrDens", _DENSITY, "water density", None)
     gravity: float | None = entry("Gravity", _GRAVITY, "gravitational acceleration", None)
     mooring: Path | None = entry("MooringFile", FILE, "MAP++, MoorDyn or FEAMooring file", None)
@@ -186,10 +186,8 @@ MEMBERS = FormTable(
             for k in (1, 2)
             for axis in "xyz"
         ),
-        Value(
-            "Diameter", "diameter", _LENGTH, "outer diameter, or side A of a rectangular section"
-        ),
-        Value("SideB", "side", _LENGTH, "side B, the height of a pontoon; -: a cylinder", None),
+        Value("Diameter", "diameter", LENGTH, "outer diameter, or side A of a rectangular section"),
+        Value("SideB", "side", LENGTH, "side B, the height of a pontoon; -: a cylinder", None),
         Value("Cd", "drag", _COEFFICIENT, "transverse drag coefficient"),
         Value("AxCd1", "axial1", _COEFFICIENT, "axial drag coefficient of end 1", 0.0),
         Value("AxCd2", "axial2", _COEFFICIENT, "axial drag coefficient of end 2", 0.0),
@@ -235,11 +233,11 @@ _SHAPES = {
 GEOMETRY = (
     Value("PtfmRef", "reference_point", _POINT, "platform reference point of the files", None),
     Value("TowerBsHt", "base_height", number("m"), "tower base above still water", None),
-    Value("TowerHt", "top_height", _LENGTH, "tower top above still water", None),
+    Value("TowerHt", "top_height", LENGTH, "tower top above still water", None),
     Value("Twr2Shft", "shaft_height", number("m"), "shaft above the tower top", None),
     Value("OverHang", "overhang", number("m"), "rotor apex along the shaft, negative upwind", None),
     Value("ShftTilt", "tilt", _ANGLE, "shaft tilt, negative for an upwind rotor", None),
-    Value("TipRad", "tip_radius", _LENGTH, "distance from the rotor apex to the blade tip", None),
+    Value("TipRad", "tip_radius", LENGTH, "distance from the rotor apex to the blade tip", None),
     Value("PreCone", "cone", _ANGLE, "cone angle of the blades", None),
     Value("NumBl", "blades", number(whole=True, minimum=2, maximum=3), "number of blades", None),
     Value("NcIMU", "accelerometer", _POINT, "nacelle accelerometer from the tower top", None),

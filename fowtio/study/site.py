@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from fowtio.atomic import write_file
 from fowtio.study.forms.form import Contents, Form, FormTable, Value, entries, entry, read_form
-from fowtio.study.forms.kinds import TEXT, choice, number
+from fowtio.study.forms.kinds import LENGTH, TEXT, choice, number
 from fowtio.study.forms.writing import form_text
 from fowtio.study.load_cases import TURBULENCE_CLASSES, turbulence_kind
 from model.describe import brief_repr
@@ -25,7 +25,7 @@ from model.environment.metocean.joint_distribution import (
 if TYPE_CHECKING:
     from fowtio.formats.metocean.record import MetoceanReport
 
-_LENGTH, _SPEED = number("m", above=0), number("m/s", minimum=0)
+_SPEED = number("m/s", minimum=0)
 _HOURS = number("h", above=0)
 _TURBULENCE = turbulence_kind(TURBULENCE_CLASSES, number("%", above=0, maximum=100))
 
@@ -49,9 +49,9 @@ class Site:
     title: str
     report: MetoceanReport | None = None
     model: JointDistribution
-    depth: float = entry("WaterDepth", _LENGTH, "water depth")
-    wind_height: float = entry("WindHeight", _LENGTH, "height of the wind speeds below", 10.0)
-    hub_height: float = entry("HubHeight", _LENGTH, "height of the turbine's hub")
+    depth: float = entry("WaterDepth", LENGTH, "water depth")
+    wind_height: float = entry("WindHeight", LENGTH, "height of the wind speeds below", 10.0)
+    hub_height: float = entry("HubHeight", LENGTH, "height of the turbine's hub")
     shear: float = entry("ShearExp", number(minimum=0), "exponent of the wind profile", 0.14)
     state_duration: float = entry("StateDuration", _HOURS, "duration of a sea state", 1.0)
     cut_in: float = entry("CutIn", _SPEED, "lowest wind speed of operation, at the hub", 4.0)
@@ -165,8 +165,7 @@ def write_site(site: Site, path: str | Path) -> Path:
     path : str or Path
         File to write; it is replaced only when the new one is complete.
     """
-    write_file(path, site_text(site))
-    return Path(path)
+    return write_file(path, site_text(site))
 
 
 def site_text(site: Site) -> str:

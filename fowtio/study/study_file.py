@@ -36,6 +36,7 @@ from fowtio.study.forms.kinds import (
     FILE,
     FILES,
     FLAG,
+    LENGTH,
     TEXT,
     Kind,
     choice,
@@ -149,7 +150,6 @@ _POINTS = Kind(
 _FREQUENCIES = opened(_read_frequencies, "a file with one frequency (Hz) in a line")
 _MATRICES = opened(lambda path: TurbineEntry(path=path, table=read_turbine_table(path)))
 _HZ = number("Hz", above=0)
-_LENGTH = number("m", above=0)
 _COUNTS = {key: number(whole=True, minimum=minimum) for key, minimum in MINIMUM_COUNTS.items()}
 _NFREQ = number(whole=True, minimum=MINIMUM_COUNTS["frequency_count"], maximum=20000)
 _DRAG, _LOW, _SPECTRUM = choice(DRAG_MODELS), choice(LOW_FREQUENCY), choice(WIND_SPECTRA)
@@ -225,7 +225,7 @@ class Options:
         "CableTension", number("N", above=0), "maximum allowed tension of power cables", None
     )
     cable_radius: float | None = entry(
-        "CableRadius", number("m", above=0), "minimum allowed bend radius of power cables", None
+        "CableRadius", LENGTH, "minimum allowed bend radius of power cables", None
     )
     wind_spectrum: str = entry("WindSpectrum", _SPECTRUM, "spectrum of the turbulence", "kaimal")
     wind_averaging: str = entry(
@@ -274,7 +274,7 @@ class Commission:
 class DesignLimits:
     """The user's limits for the design verdict, in SI units; None where there is none."""
 
-    offset_limit: float | None = entry("OffsetLimit", _LENGTH, "largest allowed offset", None)
+    offset_limit: float | None = entry("OffsetLimit", LENGTH, "largest allowed offset", None)
     heel_limit: float | None = entry(
         "HeelLimit", number("deg", above=0), "largest allowed heel", None
     )
@@ -285,10 +285,10 @@ class DesignLimits:
         None,
     )
     air_gap_limit: float | None = entry(
-        "AirGapLimit", _LENGTH, "smallest air gap below AirGapPoints, or the tower base", None
+        "AirGapLimit", LENGTH, "smallest air gap below AirGapPoints, or the tower base", None
     )
     broken_offset_limit: float | None = entry(
-        "BrokenOffsetLimit", _LENGTH, "largest allowed offset with a broken line", None
+        "BrokenOffsetLimit", LENGTH, "largest allowed offset with a broken line", None
     )
 
     @property
@@ -466,7 +466,7 @@ _HYDRO = tuple(
         ("HydroBody", "body", TEXT, "number or name of the body; all: joined rigidly"),
         ("HydroRefPoint", "point", _POINTS, "reference point of each chosen body"),
         ("HydroFrequency", "frequency", choice(FREQUENCIES), "first column of WAMIT or HAMS files"),
-        ("HydroULEN", "length", number("m", above=0), "length scale of WAMIT files; DEFAULT: 1"),
+        ("HydroULEN", "length", LENGTH, "length scale of WAMIT files; DEFAULT: 1"),
         ("HydroVolume", "volume", numbers("m^3"), "displaced volume of each chosen body"),
         ("HydroMass", "mass", numbers("kg"), "mass whose weight the file's stiffness includes"),
         ("HydroCM", "centre", _POINTS, "centre of that mass"),

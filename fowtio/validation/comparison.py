@@ -197,7 +197,7 @@ def _lacks_waves(prediction: LoadCaseResult, records: Records) -> bool:
     """Whether the load case has waves, and the wave channel is missing or its probe has failed."""
     if not np.any(prediction.response.excitation.wave_spectrum):
         return False
-    recorded = np.concatenate(records.cut(records.channels)).std(axis=0)
+    recorded = np.concatenate(records.cut_channels).std(axis=0)
     moving = np.mean(recorded > 0.3 * prediction.statistics.select(records.names).std) > 0.5
     return WAVE not in records.origins or bool(moving and not any(map(np.ptp, records.waves)))
 
@@ -216,9 +216,7 @@ def _compare_spectra(
     segment = _segment(point.modes, stationary)
     model = transfer_model(prediction, records.names, segment, records.step)
     log.info("estimating spectra")
-    spectra = estimate(
-        stationary.cut(records.waves), stationary.cut(records.channels), records.step, segment
-    )
+    spectra = estimate(stationary.cut_waves, stationary.cut_channels, records.step, segment)
     linear = model.in_long_crested_waves and not winds
     winds = winds or wind_of_thrust(model, stationary)
     if linear:
@@ -258,7 +256,7 @@ def is_excited(prediction: LoadCaseResult, records: Records) -> bool:
     """Whether waves or a changing wind excite the records."""
     inputs, floor = prediction.response.excitation, STILL_WATER * records.time_scale**2
     has_sea = np.any(inputs.wave_spectrum)
-    if any(np.std(w) > (0 if has_sea else floor) for w in records.cut(records.waves)):
+    if any(np.std(w) > (0 if has_sea else floor) for w in records.cut_waves):
         return True
     if records.wind_x is None:
         return bool(np.any(inputs.wind_spectrum)) and not has_sea
@@ -303,7 +301,7 @@ def _compare(
     kind = WAVES if model.in_long_crested_waves else SPECTRA
     histories, correlations = _histories(stationary, replay)
     each, datum = _counted(stationary), records.datum
-    mean = np.concatenate(records.cut(records.channels)).mean(axis=0)
+    mean = np.concatenate(records.cut_channels).mean(axis=0)
     recorded = replace(of_all(each, records.names), mean=mean)
     errors = channel_errors(replay.statistics, recorded, datum)
     figures: dict[str, Any] = {
@@ -424,7 +422,7 @@ def _evaluated(
 
 def _counted(records: Records) -> list[SampleStatistics]:
     """Statistics of each record."""
-    return [counted(c, records.step, records.names) for c in records.cut(records.channels)]
+    return [counted(c, records.step, records.names) for c in records.cut_channels]
 
 
 def _prediction_errors(prediction: LoadCaseResult, records: Records) -> list[ChannelErrors]:
@@ -490,7 +488,7 @@ def _scatter(
     model: TransferModel, records: Records, spectra: Estimate, replay: Replay
 ) -> np.ndarray:
     """The RAO error (c) that the incoherent part of the records can cause, at the 95 % level."""
-    recorded = records.cut(records.channels)
+    recorded = records.cut_channels
     with_replay = [
         estimate(
             [y[:, k] for y in replay.series],
@@ -543,7 +541,7 @@ def _record_figures(
 ) -> dict[str, np.ndarray]:
     """Scatter between seeds, error of the mean at rest, coherence and kurtosis (c)."""
     inside = spectra.frequency == spectra.frequency.clip(*_band(model))
-    deviations = [y - y.mean(axis=0) for y in records.cut(records.channels)]
+    deviations = [y - y.mean(axis=0) for y in records.cut_channels]
     means = model.mean - records.datum, spectra.mean - records.datum
     return {
         "scatter": spectra.scatter,
@@ -555,7 +553,7 @@ def _record_figures(
 
 def _histories(records: Records, replay: Replay) -> tuple[ComparedHistories, np.ndarray]:
     """Histories of the first record, and the correlations (c) over all records."""
-    reference = records.cut(records.channels)
+    reference = records.cut_channels
     simulated = replay.responses.get("quadratic_drag", replay).series
     first = ComparedHistories(
         time=(records.start + np.arange(len(reference[0]))) * records.step,

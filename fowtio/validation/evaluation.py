@@ -64,7 +64,7 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
     hertz = np.arange(1, prediction.omega[-1] / (2 * np.pi * spacing)) * spacing
     predicted = uniform_spectra(prediction, records.names, hertz)
     resolved = predicted * seen_by_record(hertz, records.duration)[:, None]
-    each = records.cut(records.channels)
+    each = records.cut_channels
     total, pooled = sum(map(len, each)) * records.step, np.concatenate(each)
     simulated = dict(zip(ESTIMATES, 1.96 * found.standard_error.T, strict=True))
 

@@ -29,10 +29,11 @@ from fowtio.report.chart import (
     frequency_axis,
     linear_axis,
     log_axis,
+    single_panel,
     without_jumps,
 )
 from fowtio.report.drawing import Drawing
-from fowtio.report.quantities import display_unit, panel_label, squared, tension_channels
+from fowtio.report.quantities import display_unit, panel_label, squared, tension_names
 from fowtio.validation.criteria import NOT_EVALUATED, RAO, Check
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.replay.responses import ModelRaos
@@ -44,6 +45,7 @@ from fowtio.validation.results import (
     Validation,
 )
 from model.timeseries.decay import amplitude_history
+from model.timeseries.estimation import Estimate
 
 MOTIONS = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
 ROTOR = ("TwrBsMyt", "RotSpeed", "BldPitch1", "GenPwr")  # beside them in histories
@@ -74,11 +76,10 @@ def drawings(
 
 def _groups(comparison: SpectralValidation) -> dict[str, list[str]]:
     """Channels of each figure by its label."""
-    names = [c.name for c in comparison.channels]
-    lines = tension_channels(names)
-    main = [names[max(lines, key=lambda k: comparison.channels[k].std_reference)]] if lines else []
+    std = {c.name: c.std_reference for c in comparison.channels}
+    main = sorted(tension_names(std), key=lambda name: -std[name])[:1]
     motions, tower = _present(comparison, (*MOTIONS, *main)), _present(comparison, TOWER)
-    others = [n for n in names if n not in (*motions, *tower)]
+    others = [n for n in std if n not in (*motions, *tower)]
     groups = {"motions": motions, "tower": tower, "other channels": others}
     return {label: names for label, names in groups.items() if names}
 
@@ -94,8 +95,7 @@ def _panels(
     """Return a panel for each channel, made from its index, its display unit and their factor."""
     known = [c.name for c in comparison.channels]
     indices = [known.index(name) for name in names]
-    units = [display_unit(comparison.channels[k].unit) for k in indices]
-    panels = [panel(k, *unit) for k, unit in zip(indices, units, strict=True)]
+    panels = [panel(k, *display_unit(comparison.channels[k].unit)) for k in indices]
     return Chart(panels=panels, columns=round(2 * HALF / panels[0].width))
 
 
@@ -130,10 +130,8 @@ def _table_figure(comparison: TableValidation) -> Drawing:
                 x=given, y=values * factor, label="reference", colour=INK, width=3, marker="circle"
             ),
         ]
-        plot = Plot(curves=curves, y=linear_axis([0, model.max(), values.max() * factor]))
-        return Panel(
-            title=f"{panel_label(name)} [{unit}]", x=_hertz(given), plots=[plot], width=HALF
-        )
+        y = linear_axis([0, model.max(), values.max() * factor])
+        return single_panel(f"{panel_label(name)} [{unit}]", curves, _hertz(given), y, width=HALF)
 
     caption = f"Load case {comparison.title}. Drag is linearised in the sea state of the load case."
     chart = _panels(comparison, list(comparison.curves), panel)
@@ -156,8 +154,7 @@ def _rao_figure(
     def panel(k: int, unit: str, factor: float) -> Panel:
         plots = [
             _magnitude(comparison, raos, inside, k, factor),
-            _phase(comparison, raos, inside, k),
-            _coherence(comparison, raos, inside, k),
+            *_phase_and_coherence(estimate, raos, inside, k),
         ]
         channel = comparison.channels[k]
         return Panel(
@@ -218,9 +215,10 @@ def _magnitude(
     return Plot(curves=curves, y=Axis(low=0.0, high=1.15 * top), height=150)
 
 
-def _phase(comparison: SpectralValidation, raos: ModelRaos, inside: np.ndarray, k: int) -> Plot:
-    """Return the phases of channel k."""
-    estimate = comparison.estimate
+def _phase_and_coherence(
+    estimate: Estimate, raos: ModelRaos, inside: np.ndarray, k: int
+) -> list[Plot]:
+    """Return the phases and the coherences of channel k."""
     f, rao = estimate.frequency[inside], estimate.coherent_rao[inside, k]
     phase = np.degrees(np.angle(rao))
     radius = estimate.coherent_radius()[inside, k] / np.maximum(np.abs(rao), 1e-300)
@@ -228,23 +226,21 @@ def _phase(comparison: SpectralValidation, raos: ModelRaos, inside: np.ndarray, 
     gap = np.isnan(without_jumps(phase)) | np.isnan(without_jumps(phase[::-1])[::-1])
     middle = np.where(gap, np.nan, phase)
     model = without_jumps(np.degrees(raos.phase[inside, k]))
-    curves = [
-        Curve(x=f, y=middle + spread, low=middle - spread, label="reference, 95 %", colour=GREY),
-        Curve(x=f, y=model, label="model", width=2.0),
-        Curve(x=f, y=without_jumps(phase), label="reference", colour=INK, width=1.0),
-    ]
-    return Plot(curves=curves, y=PHASE, height=52)
+    bounds = Curve(
+        x=f, y=middle + spread, low=middle - spread, label="reference, 95 %", colour=GREY
+    )
 
+    def pair(model: np.ndarray, reference: np.ndarray) -> list[Curve]:
+        return [
+            Curve(x=f, y=model, label="model", width=2.0),
+            Curve(x=f, y=reference, label="reference", colour=INK, width=1.0),
+        ]
 
-def _coherence(comparison: SpectralValidation, raos: ModelRaos, inside: np.ndarray, k: int) -> Plot:
-    """Return the coherences of channel k."""
-    estimate, f = comparison.estimate, comparison.estimate.frequency[inside]
-    reference, model = estimate.coherence[inside, k], raos.coherence[inside, k]
-    curves = [
-        Curve(x=f, y=model, label="model", width=2.0),
-        Curve(x=f, y=reference, label="reference", colour=INK, width=1.0),
+    coherences = pair(raos.coherence[inside, k], estimate.coherence[inside, k])
+    return [
+        Plot(curves=[bounds, *pair(model, without_jumps(phase))], y=PHASE, height=52),
+        Plot(curves=coherences, y=_COHERENCE, height=38),
     ]
-    return Plot(curves=curves, y=_COHERENCE, height=38)
 
 
 def _spectra_figure(comparison: SpectralValidation, names: Sequence[str], label: str) -> Drawing:
@@ -320,9 +316,8 @@ def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Dra
             Curve(x=time, y=values[part, k] * factor, label=text, colour=colour, dash=dash, width=1)
             for text, values, colour, dash in shown
         ]
-        y = linear_axis(np.concatenate([c.y for c in curves]))
         title = f"{panel_label(channel.name)} [{unit}], correlation {found:.3f}"
-        return Panel(title=title, x=x, plots=[Plot(curves=curves, y=y, height=96)], width=FULL)
+        return single_panel(title, curves, x, width=FULL, height=96)
 
     caption = (
         f"Load case {comparison.title}: first {window:.0f} s of the first record after the"
@@ -364,36 +359,24 @@ def _decay(d: DecayComparison) -> Panel:
     ]
     last = min(d.time[-1], d.release + 25 * d.period_reference)
     period = f"period {d.period_reference:.2f} s, model {signed_percent(d.period_error, 2)} %"
-    return Panel(
-        title=f"{panel_label(d.channel)} [{unit}], {period}",
-        x=Axis(low=max(d.time[0], d.release - 4 * d.period), high=last, label="Time [s]"),
-        plots=[Plot(curves=curves, y=linear_axis(np.concatenate([c.y for c in curves])))],
-        width=HALF,
-    )
+    x = Axis(low=max(d.time[0], d.release - 4 * d.period), high=last, label="Time [s]")
+    return single_panel(f"{panel_label(d.channel)} [{unit}], {period}", curves, x, width=HALF)
 
 
 def _damping(d: DecayComparison) -> Panel:
     """Return the damping ratio over the amplitude."""
     unit, factor = display_unit(d.unit)
-    line, by_cycle = d.model.amplitude, (d.fit.amplitude * factor, 100 * d.fit.cycle_damping)
-    fit, model = 100 * d.fit.damping(line), 100 * d.model.damping
+    line, cycles = d.model.amplitude * factor, d.fit.amplitude * factor
+    fit, model = 100 * d.fit.damping(d.model.amplitude), 100 * d.model.damping
+    by_cycle = 100 * d.fit.cycle_damping
     curves = [
-        Curve(
-            x=by_cycle[0], y=by_cycle[1], label="by cycle", colour=GREY, width=4, marker="circle"
-        ),
-        Curve(x=line * factor, y=fit, label="reference", colour=INK, width=1),
-        Curve(x=line * factor, y=model, label="model", dash=DASHED),
+        Curve(x=cycles, y=by_cycle, label="by cycle", colour=GREY, width=4, marker="circle"),
+        Curve(x=line, y=fit, label="reference", colour=INK, width=1),
+        Curve(x=line, y=model, label="model", dash=DASHED),
     ]
-    return Panel(
-        title=f"{panel_label(d.channel)}, damping ratio [%]",
-        x=Axis(
-            low=0.0,
-            high=float(max(line.max() * factor, by_cycle[0].max())),
-            label=f"Amplitude [{unit}]",
-        ),
-        plots=[Plot(curves=curves, y=Axis(low=0.0, high=max(1.25 * np.max([model, fit]), 0.1)))],
-        width=HALF,
-    )
+    x = Axis(low=0.0, high=max(line.max(), cycles.max()), label=f"Amplitude [{unit}]")
+    y = Axis(low=0.0, high=max(1.25 * np.max([model, fit]), 0.1))
+    return single_panel(f"{panel_label(d.channel)}, damping ratio [%]", curves, x, y, width=HALF)
 
 
 def error_text(check: Check, decimals: int = 1) -> str:

@@ -184,7 +184,7 @@ def _case_section(study: StudyValidation, comparison: Validation) -> Section:
         *(table for table in comparison.tables if table.name != "validation_rao"),
         Figures(group=f"validation {comparison.title}"),
     ]
-    title = f"{comparison.reference.use.capitalize()} case {comparison.title}: {comparison.verdict}"
+    title = f"{comparison.heading}: {comparison.verdict}"
     return Section(title, content, fold=tables.details(comparison))
 
 

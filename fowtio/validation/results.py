@@ -286,6 +286,11 @@ class Validation:
         return self.case + self.suffix
 
     @property
+    def heading(self) -> str:
+        """The title with the use of the case."""
+        return f"{self.reference.use.capitalize()} case {self.title}"
+
+    @property
     def checks(self) -> tuple[Check, ...]:
         """The checks of all channels."""
         return tuple(check for c in (*self.channels, *self.constant) for check in c.checks)

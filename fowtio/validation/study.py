@@ -42,10 +42,14 @@ class StudyValidation:
             numbered.append(replace(c, tables=channel_tables(c)))
         object.__setattr__(self, "comparisons", tuple(numbered))
 
+    @property
+    def evidence(self) -> list[Case]:
+        """All references, then all decay tests."""
+        return [c.evidence for c in self.comparisons] + [d.evidence for d in self.decays]
+
     def cases(self, use: str = VALIDATION) -> list[Case]:
         """Return the references and decay tests of validation or of calibration."""
-        every = [c.evidence for c in self.comparisons] + [d.evidence for d in self.decays]
-        return [case for case in every if case.use == use]
+        return [case for case in self.evidence if case.use == use]
 
     @property
     def verdict(self) -> str:

@@ -13,7 +13,7 @@ import numpy as np
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS
 from fowtio.formats.series.record import file_name
 from fowtio.report.quantities import channel_label, display_unit
-from fowtio.report.table import Table, columns, table_of
+from fowtio.report.table import Table, columns, table_of, table_of_records
 from fowtio.report.workbook import Numbers
 from fowtio.validation.criteria import DECAY, PREDICTION, RAO, REPLAY, largest, worst
 from fowtio.validation.decay import DecayComparison
@@ -103,22 +103,24 @@ def channel_tables(comparison: Validation) -> tuple[Table, ...]:
 
 def rao_table(comparison: Validation) -> Table | None:
     """Return the checks of the RAOs, None without any."""
-    checks = [c for c in comparison.checks if c.stage == RAO and not c.negligible]
-    if not checks:
+    rows = [
+        {
+            "Channel": check.channel,
+            "RAO error [%:.1f]": _in_percent(check.error),
+            "Tolerance [%:.1f]": _in_percent(check.tolerance),
+            "Uncertainty [%:.1f]": _in_percent(check.uncertainty),
+            "Verdict": check.verdict,
+        }
+        for check in comparison.checks
+        if check.stage == RAO and not check.negligible
+    ]
+    if not rows:
         return None
-    cells: Cells = {
-        "Channel": lambda check: check.channel,
-        "RAO error [%:.1f]": _percent("error"),
-        "Tolerance [%:.1f]": _percent("tolerance"),
-        "Uncertainty [%:.1f]": _percent("uncertainty"),
-        "Verdict": lambda check: check.verdict,
-    }
     note = "The error is the root-mean-square difference of the magnitudes"
     if isinstance(comparison, SpectralValidation):
         low, high = comparison.band
         note += f" from {low:.3g} to {high:.3g} Hz, weighted by the wave spectrum"
-    heading = f"{comparison.reference.use.capitalize()} case {comparison.title}: RAOs"
-    return table_of("validation_rao", heading, checks, cells, f"{note}.")
+    return table_of_records("validation_rao", f"{comparison.heading}: RAOs", rows, f"{note}.")
 
 
 def _statistics(comparison: Validation, stage: str, note: str) -> Table:
@@ -144,7 +146,7 @@ def _statistics(comparison: Validation, stage: str, note: str) -> Table:
             cells[f"{label} reference"] = _displayed(f"{stage}.{quantity}_reference")
         cells[f"{label} error [%:.1f]"] = partial(error, quantity)
     constant = [c for c in comparison.constant if verdict(c) != "negligible"]
-    heading = f"{comparison.reference.use.capitalize()} case {comparison.title}: {stage}"
+    heading = f"{comparison.heading}: {stage}"
     rows = (*comparison.channels, *constant)
     return table_of(f"validation_{stage}", heading, rows, cells | {"Verdict": verdict}, note)
 
@@ -175,32 +177,33 @@ def decay_table(decays: Sequence[DecayComparison]) -> Table | None:
     if not decays:
         return None
 
-    def per_unit(field: str) -> Callable[[Any], float]:
-        return lambda d: 100 * getattr(d, field) / display_unit(d.unit)[1]
-
-    cells = {
-        "Channel": lambda d: d.channel,
-        "Unit": _CHANNEL["Unit"],
-        "Use": lambda d: d.use,
-        "Release [s:.1f]": lambda d: d.release,
-        "First amplitude [:.3f]": lambda d: abs(d.fit.start) * display_unit(d.unit)[1],
-        "Period, reference [s:.3f]": lambda d: d.period_reference,
-        "Period, model [s:.3f]": lambda d: d.period,
-        "error [%]": _percent("period_error"),
-        "Linear damping, reference [%:.3f]": _percent("damping_linear_reference"),
-        "Linear damping, model [%:.3f]": _percent("damping_linear"),
-        "Quadratic, reference [% per unit:.4f]": per_unit("damping_quadratic_reference"),
-        "Quadratic, model [% per unit:.4f]": per_unit("damping_quadratic"),
-        "Damping error, low amplitude [%:.1f]": lambda d: 100 * d.level_errors[0],
-        "Damping error, high amplitude [%:.1f]": lambda d: 100 * d.level_errors[1],
-        "residual of the fit [%:.3f]": lambda d: 100 * d.fit.residual,
-        "Verdict": lambda d: d.verdict,
-    }
     note = (
         "Damping ratio = linear + quadratic × amplitude. The quadratic part of the model is its "
         "drag, linearised for harmonic motion in the shape of the mode."
     )
-    return table_of("decays", "Decay tests", decays, cells, note)
+    return table_of_records("decays", "Decay tests", list(map(_decay_cells, decays)), note)
+
+
+def _decay_cells(d: DecayComparison) -> dict[str, object]:
+    unit, factor = display_unit(d.unit)
+    return {
+        "Channel": d.channel,
+        "Unit": unit,
+        "Use": d.use,
+        "Release [s:.1f]": d.release,
+        "First amplitude [:.3f]": abs(d.fit.start) * factor,
+        "Period, reference [s:.3f]": d.period_reference,
+        "Period, model [s:.3f]": d.period,
+        "error [%]": _in_percent(d.period_error),
+        "Linear damping, reference [%:.3f]": _in_percent(d.damping_linear_reference),
+        "Linear damping, model [%:.3f]": _in_percent(d.damping_linear),
+        "Quadratic, reference [% per unit:.4f]": 100 * d.damping_quadratic_reference / factor,
+        "Quadratic, model [% per unit:.4f]": 100 * d.damping_quadratic / factor,
+        "Damping error, low amplitude [%:.1f]": 100 * d.level_errors[0],
+        "Damping error, high amplitude [%:.1f]": 100 * d.level_errors[1],
+        "residual of the fit [%:.3f]": 100 * d.fit.residual,
+        "Verdict": d.verdict,
+    }
 
 
 def findings(cases: Sequence[Case]) -> Table | None:
@@ -238,21 +241,23 @@ def provenance(comparison: Validation) -> list[tuple[str, str]]:
 
 
 def _mapping(comparison: Validation) -> Table:
-    origins = comparison.origins
-    cells: Cells = {
-        "Channel": str,
-        "Meaning": channel_label,
-        "Name in the files": lambda name: origins[name].name,
-        "Unit in the files": lambda name: origins[name].unit,
-        "Factor to SI, before Froude scaling": lambda name: f"{origins[name].factor:g}",
-    }
+    rows = [
+        {
+            "Channel": name,
+            "Meaning": channel_label(name),
+            "Name in the files": origin.name,
+            "Unit in the files": origin.unit,
+            "Factor to SI, before Froude scaling": f"{origin.factor:g}",
+        }
+        for name, origin in comparison.origins.items()
+    ]
     unmatched = ", ".join(comparison.unmatched) or "none"
     note = f"Channels of the files that are not compared: {unmatched}."
     if comparison.missing:
         missing = ", ".join(comparison.missing)
         note += f" Channels of the model that the files do not have: {missing}."
     heading = f"Load case {comparison.title}: channels"
-    return table_of("mapping", heading, origins, cells, note)
+    return table_of_records("mapping", heading, rows, note)
 
 
 def spectra_numbers(comparison: SpectralValidation) -> Numbers:
@@ -294,10 +299,6 @@ def spectra_numbers(comparison: SpectralValidation) -> Numbers:
 def _displayed(field: str) -> Callable[[Any], float]:
     """Figure of a channel in its display unit."""
     return lambda c: attrgetter(field)(c) * display_unit(c.unit)[1]
-
-
-def _percent(field: str) -> Callable[[Any], float | None]:
-    return lambda item: _in_percent(attrgetter(field)(item))
 
 
 def _in_percent(value: float | None) -> float | None:

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
+from model.conventions import unit_vector
 from model.environment.airy import intrinsic_frequency, wavenumber
 
 
@@ -77,8 +78,7 @@ def current_velocity(current: Current, z: ArrayLike) -> NDArray:
     )
     out = np.zeros((*z.shape, 3))
     for speed, heading in parts:
-        out[..., 0] += wet * speed * np.cos(heading)
-        out[..., 1] += wet * speed * np.sin(heading)
+        out[..., :2] += np.multiply.outer(wet * speed, unit_vector(heading))
     return out
 
 

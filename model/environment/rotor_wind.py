@@ -26,7 +26,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import freeze
 from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
-from model.frequencies import band_edges
+from model.frequencies import band_edges, midpoints
 
 _HARMONICS = 2  # of the blade-passing frequency
 _PARTS = 8  # of a frequency band
@@ -234,7 +234,7 @@ def _spread_harmonic(
 ) -> tuple[NDArray, NDArray]:
     """Return positive offsets and `_harmonic_spectra` averaged over a Gaussian rotor speed."""
     cells = _OFFSETS * rotor.rotor_speed
-    offset = ((cells[1:] + cells[:-1]) / 2)[len(cells) // 2 :]
+    offset = midpoints(cells)[len(cells) // 2 :]
     spectra = _harmonic_spectra(wind, rotor, order, offset)
     if rotor.speed_std > 0:
         below = scipy.special.ndtr((cells[:, None] - offset) / (order * rotor.speed_std))

@@ -16,7 +16,7 @@ import numpy as np
 import scipy
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import STANDARD_GRAVITY, freeze
+from model.conventions import STANDARD_GRAVITY, freeze, wrapped
 from model.environment.current import WavesOnCurrent
 from model.frequencies import integration_weights
 
@@ -564,7 +564,7 @@ def spreading_weights(sea: SeaState, headings: ArrayLike) -> NDArray:
         If the sea lies outside the set, in a gap of more than 90 degrees.
     """
     headings = np.atleast_1d(np.asarray(headings, dtype=float))
-    offset = _wrap(headings - sea.heading)
+    offset = wrapped(headings - sea.heading)
     weights = (
         _weights_of_one_heading(offset) if sea.spreading is None else _weights_of_arcs(offset, sea)
     )
@@ -575,11 +575,6 @@ def spreading_weights(sea: SeaState, headings: ArrayLike) -> NDArray:
             "headings around it"
         )
     return weights / weights.sum()
-
-
-def _wrap(angle):
-    """Return angles in [-pi, pi)."""
-    return (angle + np.pi) % (2 * np.pi) - np.pi
 
 
 def _weights_of_one_heading(offset):

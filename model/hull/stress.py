@@ -8,6 +8,7 @@ import numpy as np
 from numpy.typing import NDArray
 from scipy.linalg import block_diag
 
+from model.conventions import even_angles
 from model.hull.elastic import SectionLoad, end_load
 from model.hull.frame import Beam, BeamFrame
 from model.hull.sections import BeamSection
@@ -45,7 +46,7 @@ def stress_channels(frame: BeamFrame) -> tuple[list[SectionLoad], list[str], NDA
 
     There are `POINTS` stresses for each of the `tube_ends`, from the axial force and both moments.
     """
-    ends, angle = tube_ends(frame), 2 * np.pi * np.arange(POINTS) / POINTS
+    ends, angle = tube_ends(frame), even_angles(POINTS)
     around = np.column_stack([np.ones(POINTS), np.sin(angle), -np.cos(angle)])
     return (
         [end_load(*end, component) for end in ends for component in (2, 3, 4)],

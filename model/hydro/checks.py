@@ -7,6 +7,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from model.environment.airy import group_velocity, wavenumber
 from model.hydro.coefficients import HydroCoefficients
+from model.hydro.scales import largest_of_kind
 
 _WIDEST_STEP = np.radians(31)  # of the headings; wider ones miss harmonics of the excitation
 _SIGNIFICANT = 0.1  # of the largest damping; smaller values are mostly rounding
@@ -18,7 +19,7 @@ def scaled(matrices: ArrayLike) -> NDArray:
     """Return matrices (n, 6, 6) over the root of the largest diagonal values of row and column."""
     matrices = np.asarray(matrices, dtype=float)
     size = np.abs(np.einsum("nii->ni", matrices)).max(axis=0)
-    groups = np.repeat([size[:3].max(), size[3:].max()], 3)
+    groups = largest_of_kind(size)
     size = np.sqrt(np.maximum(size, np.maximum(_NEGLIGIBLE * groups, 1e-300)))
     return matrices / np.outer(size, size)
 
@@ -26,13 +27,13 @@ def scaled(matrices: ArrayLike) -> NDArray:
 def asymmetry(matrices: ArrayLike) -> float:
     """Return the largest difference between a matrix (n, 6, 6) and its transpose, scaled."""
     values = scaled(matrices)
-    return float(np.abs(values - np.swapaxes(values, 1, 2)).max())
+    return float(np.abs(values - values.mT).max())
 
 
 def minimum_eigenvalue(matrices: ArrayLike) -> float:
     """Return the smallest eigenvalue of the symmetric part of matrices (n, 6, 6), scaled."""
     values = scaled(matrices)
-    return float(np.linalg.eigvalsh((values + np.swapaxes(values, 1, 2)) / 2).min())
+    return float(np.linalg.eigvalsh((values + values.mT) / 2).min())
 
 
 def haskind_ratio(hydro: HydroCoefficients) -> NDArray | None:
@@ -65,7 +66,7 @@ def haskind_ratio(hydro: HydroCoefficients) -> NDArray | None:
     reach = np.sqrt(added[5] / max(added[0], 1e-300))  # of the hull about the vertical axis
     resolved = k * reach < _RESOLVED
     matters = (np.abs(damping) > _SIGNIFICANT * largest) & resolved[:, None]
-    radiates = largest > _NEGLIGIBLE * np.repeat([largest[:3].max(), largest[3:].max()], 3)
+    radiates = largest > _NEGLIGIBLE * largest_of_kind(largest)
     out = np.full(6, np.nan)
     for j in np.flatnonzero(radiates & matters.any(axis=0)):
         out[j] = np.median(implied[matters[:, j], j] / damping[matters[:, j], j])

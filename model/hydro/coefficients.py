@@ -16,6 +16,7 @@ from model.describe import brief_repr
 from model.environment.airy import wavenumber
 from model.hydro.interpolation import at_heading, heading_error, wave_phase, within_headings
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
+from model.hydro.scales import largest_of_kind
 from model.interpolation import interpolate
 
 LOW_FREQUENCY = ("hold", "hydrostatic")
@@ -237,6 +238,11 @@ def tabulated(hydro: HydroCoefficients) -> HydroCoefficients:
     return replace(hydro, members=None, excitation=excitation_at(hydro, hydro.omega, hydro.heading))
 
 
+def damping_from_zero(hydro: HydroCoefficients) -> tuple[NDArray, NDArray]:
+    """Return frequencies and damping, with zero damping at zero frequency in front."""
+    return np.append(0.0, hydro.omega), np.insert(hydro.radiation_damping, 0, 0.0, axis=0)
+
+
 def radiation_at(hydro: HydroCoefficients, omega: ArrayLike) -> tuple[NDArray, NDArray]:
     """Return added mass and radiation damping at any frequency.
 
@@ -256,10 +262,10 @@ def radiation_at(hydro: HydroCoefficients, omega: ArrayLike) -> tuple[NDArray, N
     omega = np.asarray(omega, dtype=float)
     low = hydro.added_mass[0] if hydro.added_mass_zero is None else hydro.added_mass_zero
     high = infinite_added_mass(hydro)
-    grid = np.concatenate([[0.0], hydro.omega])
+    grid, damping = damping_from_zero(hydro)
     beyond = np.minimum(1.0, grid[-1] / np.maximum(omega, 1e-12)) ** 2
     added = interpolate(omega, grid, np.concatenate([low[None], hydro.added_mass]))
-    damping = interpolate(omega, grid, np.insert(hydro.radiation_damping, 0, 0.0, axis=0))
+    damping = interpolate(omega, grid, damping)
     beyond = beyond[:, None, None]
     return high + (added - high) * beyond, damping * beyond**2
 
@@ -378,11 +384,8 @@ def _without_gain(damping: NDArray, peak: NDArray) -> NDArray:
     """
     scale = np.sqrt(np.where(peak > 0, peak, 1.0))
     whole = np.outer(scale, scale)
-    values, vectors = np.linalg.eigh((damping + np.swapaxes(damping, 1, 2)) / 2 / whole)
-    return (
-        damping
-        - (vectors * np.minimum(values, 0.0)[:, None, :]) @ np.swapaxes(vectors, 1, 2) * whole
-    )
+    values, vectors = np.linalg.eigh((damping + damping.mT) / 2 / whole)
+    return damping - (vectors * np.minimum(values, 0.0)[:, None, :]) @ vectors.mT * whole
 
 
 def headings_cover(hydro: HydroCoefficients, heading: ArrayLike) -> NDArray:
@@ -400,9 +403,9 @@ def excitation_error(hydro: HydroCoefficients, heading: float, weights: NDArray)
     """
     grid, values = _excitation_data(hydro)
     error = weights @ heading_error(grid, values / _centre_phase(hydro, grid), heading) ** 2
-    size = (weights @ np.abs(values) ** 2).max(axis=0).reshape(2, 3)
-    floor = 1e-4 * size.max(axis=1, keepdims=True) + 1e-300  # yaw of a body of revolution
-    return np.sqrt(error / np.maximum(size, floor).ravel())
+    size = (weights @ np.abs(values) ** 2).max(axis=0)
+    floor = 1e-4 * largest_of_kind(size) + 1e-300  # yaw of a body of revolution
+    return np.sqrt(error / np.maximum(size, floor))
 
 
 def _at_heading(hydro: HydroCoefficients, heading: NDArray) -> NDArray:

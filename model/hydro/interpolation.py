@@ -12,6 +12,7 @@ from numpy.typing import ArrayLike, NDArray
 from scipy.interpolate import make_interp_spline
 
 from model.conventions import MIRROR_XZ
+from model.hydro.scales import largest_of_kind
 
 _SAME = 1e-9  # rad
 _ROUNDED = 2e-4  # rad; files have headings of two decimals in degrees
@@ -62,7 +63,7 @@ def _completed(grid: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:
     """Return each direction once, with the mirror images of a half turn of a symmetric hull."""
     once = grid < grid[0] + 2 * np.pi - _ROUNDED
     if abs(grid[-1] - grid[0] - np.pi) < _ROUNDED and abs(np.sin(grid[0])) < _ROUNDED:
-        size = np.repeat(np.abs(values).reshape(-1, 2, 3).max(axis=(0, 2)), 3)
+        size = largest_of_kind(np.abs(values).reshape(-1, 6).max(axis=0))
         if np.all(np.abs(values[[0, -1], ..., 1::2]) <= _SYMMETRIC * size[1::2]):
             mirrored = values[-2:0:-1] @ MIRROR_XZ
             return np.append(grid, 2 * grid[-1] - grid[-2:0:-1]), np.concatenate([values, mirrored])

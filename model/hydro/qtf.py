@@ -16,6 +16,7 @@ from numpy.lib.stride_tricks import sliding_window_view
 from model.conventions import turn_about_z
 from model.describe import brief_repr
 from model.hydro.interpolation import at_heading, within_headings
+from model.hydro.scales import largest_of_kind
 from model.interpolation import interpolate
 
 RELATIVE_STEP = 1 / 64  # `QTF.step` over the frequency scale of the hull; 0.01 rad/s for OC4
@@ -149,8 +150,8 @@ class QTF:
 
     def _integrand(self, heading: float) -> DriftKernel:
         transfer = self.on_grid(heading)
-        size = np.abs(transfer).max(axis=(0, 1)).reshape(2, 3)
-        dofs = np.flatnonzero(size > _NOISE * size.max(axis=1, keepdims=True))
+        size = np.abs(transfer).max(axis=(0, 1))
+        dofs = np.flatnonzero(size > _NOISE * largest_of_kind(size))
         transfer = transfer[..., dofs]
         count = len(self.grid)
         second = self.pairs(np.arange(1, count + 1)) - 1  # -1: no such wave

@@ -17,7 +17,13 @@ from dataclasses import dataclass
 import numpy as np
 
 from model.conventions import PLATFORM_DOFS
-from model.hydro.coefficients import HydroCoefficients, infinite_added_mass, radiation_at
+from model.hydro.coefficients import (
+    HydroCoefficients,
+    damping_from_zero,
+    infinite_added_mass,
+    radiation_at,
+)
+from model.hydro.scales import largest_of_kind
 
 _USUAL = 0.12  # difference of added mass and damping
 _SIGNIFICANT = 1e-3  # variation of added mass, over the added mass itself, that radiation is
@@ -60,7 +66,7 @@ def retardation_transform(hydro: HydroCoefficients, omega: np.ndarray) -> np.nda
     """
     added, damping = radiation_at(hydro, omega)
     k = damping + 1j * np.asarray(omega)[:, None, None] * (added - infinite_added_mass(hydro))
-    return (k + np.swapaxes(k, 1, 2)) / 2
+    return (k + k.mT) / 2
 
 
 def added_mass_of_damping(hydro: HydroCoefficients, omega: np.ndarray) -> np.ndarray:
@@ -85,7 +91,7 @@ def added_mass_of_damping(hydro: HydroCoefficients, omega: np.ndarray) -> np.nda
     omega = np.asarray(omega, dtype=float)
     if np.any(omega <= 0):
         raise ValueError(f"frequencies must be above zero, the lowest is {omega.min():g} rad/s")
-    grid, values = _extended(hydro)
+    grid, values = damping_from_zero(hydro)
     slope = np.diff(values, axis=0) / np.diff(grid)[:, None, None]
     bend = np.concatenate([-slope[:1], slope[:-1] - slope[1:]])
     w = np.where(
@@ -135,10 +141,7 @@ def radiation_consistency(hydro: HydroCoefficients) -> RadiationConsistency:
     change = _deviation(weight, hydro.added_mass, mean)
     infinite_diagonal = np.abs(np.diag(infinite))
     # The yaw added mass of a body of revolution is rounding error.
-    infinite_diagonal = np.maximum(
-        infinite_diagonal,
-        1e-9 * np.repeat([infinite_diagonal[:3].max(), infinite_diagonal[3:].max()], 3),
-    )
+    infinite_diagonal = np.maximum(infinite_diagonal, 1e-9 * largest_of_kind(infinite_diagonal))
     radiates = change > _SIGNIFICANT * np.sqrt(np.outer(infinite_diagonal, infinite_diagonal))
     return RadiationConsistency(
         infinite=infinite,
@@ -172,12 +175,6 @@ def consistency_text(hydro: HydroCoefficients) -> str:
         f"added mass and damping differ by up to {100 * misfit[worst]:.0f} % of the variation of"
         f" the added mass ({PLATFORM_DOFS[worst]}); {verdict}"
     )
-
-
-def _extended(hydro: HydroCoefficients) -> tuple[np.ndarray, np.ndarray]:
-    """Return frequencies and damping, with zero damping at zero frequency in front."""
-    damping = np.concatenate([np.zeros((1, 6, 6)), hydro.radiation_damping])
-    return np.concatenate([[0.0], hydro.omega]), damping
 
 
 def _tail_ogilvie(r: np.ndarray) -> np.ndarray:

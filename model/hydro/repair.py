@@ -14,6 +14,7 @@ from scipy.ndimage import binary_opening, median_filter
 
 from model.conventions import PLATFORM_DOFS
 from model.hydro.coefficients import Note
+from model.hydro.scales import largest_of_kind
 
 NEGATIVE_DAMPING = 0.03  # of the peak; panels and rounding leave up to 0.01 in published data
 ASYMMETRY = 0.1  # of the diagonal; published data are symmetric within 0.03
@@ -73,8 +74,8 @@ def magnitude(values: NDArray) -> NDArray:
 
     It has a floor, so that the numerical noise of a motion without forces is negligible.
     """
-    size = median_filter(np.abs(values), (3, 1), mode="mirror").max(axis=0).reshape(-1, 3)
-    return np.maximum(size, _NEGLIGIBLE * size.max(axis=1, keepdims=True) + 1e-100).ravel()
+    size = median_filter(np.abs(values), (3, 1), mode="mirror").max(axis=0)
+    return np.maximum(size, _NEGLIGIBLE * largest_of_kind(size) + 1e-100)
 
 
 def _diagonal(matrices: NDArray) -> NDArray:
@@ -167,12 +168,12 @@ def _asymmetry(tables: Tables) -> None:
     for name in ("added mass", "radiation damping"):
         values = tables.by_name[name]
         size = np.sqrt(np.maximum(magnitude(_diagonal(values)), np.abs(_diagonal(values))))
-        transposed = values.swapaxes(1, 2)
+        transposed = values.mT
         error = np.abs(values - transposed) / (size[:, :, None] * size[:, None, :])
         beside = np.pad([error, values], [(0, 0), (1, 1), (0, 0), (0, 0)], mode="reflect")
         usual_error, usual = (beside[:, 2:] + beside[:, :-2]) / 2
         change = np.abs(values - usual)
-        wrong = (error > ASYMMETRY + 5 * usual_error) & (change > change.swapaxes(1, 2))
+        wrong = (error > ASYMMETRY + 5 * usual_error) & (change > change.mT)
         values[wrong] = transposed[wrong]
         text = f"the {name} is not symmetric; {_entries(wrong.any(axis=0))} takes the value"
         _note(tables, wrong.any(axis=(1, 2)), f"{text} of the transposed entry")

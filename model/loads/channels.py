@@ -44,6 +44,15 @@ MOTION_CHANNELS = {
     "rotor_thrust": ("RtAeroFxh", "N"),
 }
 ROTOR_CHANNELS = tuple(MOTION_CHANNELS[name][0] for name in ROTOR_SIGNALS)
+_CHANNEL_AXIS = {  # of the arrays of `LinearOutputs`
+    "position": -2,
+    "velocity": -2,
+    "acceleration": -2,
+    "wind": 0,
+    "mean": -1,
+    "wave_point": -2,
+    "curvature": -3,
+}
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -102,14 +111,8 @@ class LinearOutputs:
             self,
             names=tuple(names),
             units=tuple(self.units[k] for k in index),
-            position=self.position[..., index, :],
-            velocity=self.velocity[..., index, :],
-            acceleration=self.acceleration[..., index, :],
-            wind=self.wind[index],
-            mean=self.mean[..., index],
-            wave_point=self.wave_point[..., index, :],
-            curvature=self.curvature[..., index, :, :],
             turbine_rows=self.turbine_rows[index],
+            **{key: getattr(self, key).take(index, axis) for key, axis in _CHANNEL_AXIS.items()},
         )
 
     def force_channels(self, response: Response) -> list[ForceChannels]:
@@ -304,9 +307,10 @@ def make_outputs(
 def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
     """Return the channels of several parts; the water is that of the last part."""
 
-    def join(name: str, axis: int) -> np.ndarray:
-        return np.concatenate([getattr(part, name) for part in parts], axis=axis)
-
+    arrays: dict[str, Any] = {
+        key: np.concatenate([getattr(part, key) for part in parts], axis)
+        for key, axis in _CHANNEL_AXIS.items()
+    }
     count = max(part.turbine_rows.shape[1] for part in parts)
     rows = (np.pad(p.turbine_rows, [(0, 0), (0, count - p.turbine_rows.shape[1])]) for p in parts)
     return replace(
@@ -316,13 +320,7 @@ def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
         lag=next((part.lag for part in parts if part.lag), None),
         names=tuple(name for part in parts for name in part.names),
         units=tuple(unit for part in parts for unit in part.units),
-        position=join("position", -2),
-        velocity=join("velocity", -2),
-        acceleration=join("acceleration", -2),
-        wind=join("wind", 0),
-        mean=join("mean", -1),
-        wave_point=join("wave_point", -2),
-        curvature=join("curvature", -3),
+        **arrays,
     )
 
 

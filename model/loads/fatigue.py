@@ -123,9 +123,7 @@ def _dirlik_parts(m0, m1, m2, m4, irregularity):
     d2 = (1 - g - d1 + d1**2) / gap
     d3 = 1 - d1 - d2
     q = 1.25 * (g - d3 - d2 * r) / np.where(np.abs(d1) < 1e-14, 1e-14, d1)
-    weight = np.stack(
-        [np.where(narrow, 0.0, d1), np.where(narrow, 0.0, d2), np.where(narrow, 1.0, d3)], axis=-1
-    )
+    weight = np.where(narrow[..., None], [0.0, 0.0, 1.0], np.stack([d1, d2, d3], axis=-1))
     scale = np.stack(
         [np.maximum(q, 0.0), np.sqrt(2) * np.abs(r), np.broadcast_to(np.sqrt(2), g.shape)], axis=-1
     )

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model.conventions import platform_indices
+from model.conventions import platform_indices, unit_vector
 from model.describe import brief_repr
 from model.frequencies import integration_weights
 from model.loads.extremes import peak_factor, upcrossing_rate
@@ -176,7 +176,7 @@ def _curvature(mesh, motion, grid, response, weights, duration) -> np.ndarray:
     change = _on_grid(change.reshape(len(nodes), 2, *motion.shape[2:]), grid, response)
     moments = _cross_spectra(change, response) @ weights
     angle = np.arctan2(mean[:, 1], mean[:, 0])[:, None] + _DIRECTIONS
-    unit = np.stack([np.cos(angle), np.sin(angle)], axis=-1)
+    unit = unit_vector(angle)
     moments = np.maximum(np.einsum("hdi,hijm,hdj->mhd", unit, moments, unit), 0.0)
     largest = (unit @ mean[..., None])[..., 0] + _extreme(moments, duration)
     out = np.zeros((2, len(mesh.line)))
@@ -191,7 +191,7 @@ def _extreme(moments: np.ndarray, duration: float) -> np.ndarray:
 
 def _between(mesh: Mesh, line: int, arc: np.ndarray) -> np.ndarray:
     """Return the weights (k, e) that interpolate from the elements to k places on one line."""
-    on_line = np.flatnonzero(mesh.line[mesh.first] == line)
+    on_line = np.flatnonzero(mesh.element_line == line)
     middle = mesh.arc[mesh.first[on_line]] + mesh.unstretched[on_line] / 2
     out = np.zeros((len(arc), len(mesh.first)))
     below = np.clip(np.searchsorted(middle, arc) - 1, 0, len(on_line) - 2)

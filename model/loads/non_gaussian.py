@@ -87,10 +87,11 @@ def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.n
         about = about_mean(outputs, response)
         covariance = response.covariance[..., None, :, :]
         slope = about.position[..., curved, :, None]
-        spread = outputs.curvature[..., curved, :, :] @ covariance
+        curvature = outputs.curvature[..., curved, :, :]
+        spread = curvature @ covariance
         linear = (covariance @ slope).mT
         square = spread @ spread
-        bent = outputs.curvature[..., curved, :, :] @ (covariance @ slope)
+        bent = curvature @ (covariance @ slope)
         third[..., curved] = 3 * (linear @ bent)[..., 0, 0] + _trace(square, spread)
         fourth[..., curved] = 12 * (linear @ (spread @ bent))[..., 0, 0] + 3 * _trace(
             square, square

@@ -16,6 +16,8 @@ from functools import cache
 import numpy as np
 from numpy.typing import ArrayLike
 
+from model.conventions import unit_vector
+from model.hydro.drag.elements import major_angle
 from model.loads.channels import LinearOutputs, join_outputs
 from model.loads.fatigue import damage_equivalent_load, moments_around, range_distribution
 from model.loads.lifetime import combined
@@ -95,10 +97,9 @@ def counted_directions(cross_moments: np.ndarray) -> np.ndarray:
 
     They start at the principal axis of m1, which weights frequencies about as damage does.
     """
-    m1 = cross_moments[..., 1, :, :]
-    principal = np.arctan2(2 * m1[..., 0, 1], m1[..., 0, 0] - m1[..., 1, 1]) / 2
+    principal = major_angle(cross_moments[..., 1, :, :])
     angle = principal[..., None] + np.pi * np.arange(COUNTED_DIRECTIONS) / COUNTED_DIRECTIONS
-    return np.stack([np.cos(angle), np.sin(angle)], axis=-1)
+    return unit_vector(angle)
 
 
 def directional_spectra(directions: np.ndarray, spectra: np.ndarray) -> np.ndarray:

@@ -82,7 +82,7 @@ _MOORING_STRESS = {
 }
 
 
-def sn_curve(detail: str, environment: str = "air", two_slopes: bool = True) -> SNCurve:
+def sn_curve(detail: str, environment: str = "air") -> SNCurve:
     """Return an S-N curve of DNV-RP-C203 (2016).
 
     Parameters
@@ -91,8 +91,6 @@ def sn_curve(detail: str, environment: str = "air", two_slopes: bool = True) -> 
         Class of the weld, B1 to W3.
     environment : str
         One of ENVIRONMENTS; with free corrosion the curve has one slope.
-    two_slopes : bool
-        False keeps the first slope throughout.
 
     Raises
     ------
@@ -109,13 +107,12 @@ def sn_curve(detail: str, environment: str = "air", two_slopes: bool = True) -> 
     name = f"DNV-RP-C203 {detail}, {environment.replace('_', ' ')}"
     if environment == "free_corrosion":
         return SNCurve(name=name, slope=3.0, intercept=free, thickness_exponent=exponent)
-    pair = (5.0, second) if two_slopes else (None, None)
     return SNCurve(
         name=name,
         slope=slope,
         intercept=air if environment == "air" else sea,
-        second_slope=pair[0],
-        second_intercept=pair[1],
+        second_slope=5.0,
+        second_intercept=second,
         thickness_exponent=exponent,
     )
 

@@ -23,7 +23,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from model import fourier
-from model.frequencies import integration_weights
+from model.frequencies import band_edges, integration_weights
 from model.loads.fatigue import (
     STEEL_EXPONENT,
     damage_equivalent_load,
@@ -72,7 +72,7 @@ def counted_del(
     lines = np.abs(amplitude) ** 2 / 2
     m0 = variance.sum(axis=-1) + lines.sum(axis=-1)
     m2 = variance @ frequency**2 + lines @ periodic.frequency**2
-    edges = np.r_[frequency[0], (frequency[1:] + frequency[:-1]) / 2, frequency[-1]]
+    edges = band_edges(frequency)
     damage = np.zeros(len(variance))  # per second, at unit variance
     for m in np.unique(exponent):
         index = np.flatnonzero((exponent == m) & (m2 > 0))

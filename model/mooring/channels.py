@@ -73,4 +73,4 @@ def _tension_curvature(
     rows = np.flatnonzero(np.isin(motion, [2, 3, 4]) & (np.diag(stiffness) != 0))
     moved = np.linalg.solve(stiffness[np.ix_(rows, rows)], pull[rows].reshape(len(rows), d * d))
     bend = bend + np.tensordot(state.tension_gradient[:, rows], moved.reshape(-1, d, d), 1)
-    return (bend + bend.swapaxes(1, 2)) / 2
+    return (bend + bend.mT) / 2

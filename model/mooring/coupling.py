@@ -200,9 +200,7 @@ def _fairlead_rates(system: MooringSystem, offset: np.ndarray) -> np.ndarray:
     out, vessel = np.zeros((len(system.point_names), 2, 3, system.motions)), system.points["vessel"]
     out[vessel, 0] = vessel_points(system, offset)[1]
     for k, turning in enumerate(attitude_rate(offset.reshape(-1, 6)[:, 3:])):
-        out[vessel[np.asarray(system.point_floater)[vessel] == k], 1, :, 6 * k + 3 : 6 * k + 6] = (
-            turning
-        )
+        out[vessel[system.point_floater[vessel] == k], 1, :, 6 * k + 3 : 6 * k + 6] = turning
     out[vessel, 1] = system.vessel_axes @ out[vessel, 1]
     return out
 

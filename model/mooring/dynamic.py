@@ -184,10 +184,10 @@ def _end_loads(
     for key, legs in lines.legs.items():
         loads = legs.per_drive(_transfer(legs, coefficients[key], grid, at)[1], at)
         (a, k, f, p), loads = legs.fairleads.shape, loads.swapaxes(2, 3)
-        arms = legs.fairleads.reshape(a, k * f, p).swapaxes(1, 2)
+        arms = legs.fairleads.reshape(a, k * f, p).mT
         force += arms @ loads[:, :, :f].reshape(s, k * f, c * g)
         tension[:, :, legs.lines] = loads[:, :, f:].reshape(s, k, 2, -1, c, g).swapaxes(1, 2)
-    return force.reshape(s, -1, c, g).swapaxes(2, 3), tension
+    return force.reshape(s, -1, c, g).mT, tension
 
 
 def nonlinear_variance_factor(nonlinearity: np.ndarray) -> np.ndarray:

@@ -92,7 +92,7 @@ def leg_matrices(system: MooringSystem, mesh: Mesh, left: NDArray, right: NDArra
     They are the static stiffness, the internal damping, the mass, and for each of v viscoelastic
     ropes the stiffness per unit of EA.
     """
-    dynamics, e, line = system.dynamics, len(mesh.first), mesh.line[mesh.first]
+    dynamics, e, line = system.dynamics, len(mesh.first), mesh.element_line
     assert dynamics is not None
     one, first = mesh.deformation(left), _flat(mesh.node_motion(left))
     other, second = (
@@ -152,7 +152,7 @@ def mesh_response(
     moved = scipy.sparse.csr_array(_flat(free)) @ _columns(
         solve_combined(factors, matrices[..., :q], loads)
     )
-    return moved.reshape(*free.shape[:2], len(s), -1).swapaxes(2, 3) + imposed[..., None]
+    return moved.reshape(*free.shape[:2], len(s), -1).mT + imposed[..., None]
 
 
 def ropes(system: MooringSystem, mesh: Mesh) -> NDArray:
@@ -165,7 +165,7 @@ def rope_stiffening(system: MooringSystem, mesh: Mesh, omega: NDArray) -> NDArra
     """Return what the viscoelastic ropes of a leg add to their static EA (v, c) [N]."""
     dynamics, lines = system.dynamics, ropes(system, mesh)[:, None]
     assert dynamics is not None
-    share = (mesh.line[mesh.first] == lines) * mesh.unstretched / system.length[lines]
+    share = (mesh.element_line == lines) * mesh.unstretched / system.length[lines]
     static, tension = share @ mesh.axial[:, None], share @ mesh.tension[:, None]
     stiffening = dynamics.stiffness_per_tension[lines] * tension
     dynamic = dynamics.dynamic_stiffness[lines] + stiffening
@@ -175,7 +175,7 @@ def rope_stiffening(system: MooringSystem, mesh: Mesh, omega: NDArray) -> NDArra
 
 def axial_stiffness(system: MooringSystem, mesh: Mesh, omega: NDArray) -> NDArray:
     """Return the complex EA (e, c) [N] of the elements of a leg at c frequencies [rad/s]."""
-    dynamics, line = system.dynamics, mesh.line[mesh.first]
+    dynamics, line = system.dynamics, mesh.element_line
     assert dynamics is not None
     elastic = mesh.axial[:, None] + 1j * np.outer(
         (dynamics.damping * ~dynamics.viscoelastic)[line], omega
@@ -199,7 +199,7 @@ def _blocks(system: MooringSystem, mesh: Mesh) -> tuple[list[list[int]], tuple[i
     lines, points = len(mesh.lines), mesh.points
     cables = int(np.count_nonzero(mesh.bending[mesh.ends[:, 0]]))
     uses = np.bincount(system.ends[mesh.lines].ravel(), minlength=len(system.point_names))
-    pushed = system.flow or system.bathymetry or np.asarray(system.point_force)[points, :2].any()
+    pushed = system.flow or system.bathymetry or system.point_force[points, :2].any()
     in_series = len(points) == lines - 1 and np.all(uses[points] == 2)
     if cables or not in_series or system.point_body[points].any() or (len(points) and pushed):
         return [[0, 1, 2]], (_CABLE_SHAPES * cables + _SPATIAL_SHAPES * (lines - cables),)

@@ -27,7 +27,7 @@ from model.conventions import attitude, rotation, skew
 from model.environment.current import current_velocity
 from model.mooring.network import MooringSystem
 from model.mooring.spans import MIN_TENSION, Spans, cylinder_drag
-from model.mooring.system import MooringState, point_loads, point_rotations
+from model.mooring.system import MooringState, point_axes, point_loads, point_rotations
 
 ELEMENTS = 20  # of a line
 CABLE_ELEMENTS = 48
@@ -107,6 +107,11 @@ class Mesh:
         return np.flatnonzero(np.diff(self.line) == 0)
 
     @cached_property
+    def element_line(self) -> NDArray:
+        """The line (e,) of each element."""
+        return self.line[self.first]
+
+    @cached_property
     def ends(self) -> NDArray:
         """Nodes (len(lines), 2) at ends a and b."""
         return np.searchsorted(self.line, self.lines[:, None] + [0, 1]) - [0, 1]
@@ -174,7 +179,7 @@ class Mesh:
         """Return the deformations (s, k) of the `springs`, beginning with `element_motion`."""
         n, resting = len(self.position), self.gap <= 0
         pressed = self.seabed[resting, None] @ motions[:n][resting]
-        joints = self._joint_springs[1].swapaxes(1, 2) @ motions[n:]
+        joints = self._joint_springs[1].mT @ motions[n:]
         parts = self.element_motion(motions), self.curvature_change(motions), pressed, joints
         return np.concatenate([part.reshape(-1, motions.shape[-1]) for part in parts])
 
@@ -188,7 +193,7 @@ class Mesh:
 
     @cached_property
     def _joint_springs(self) -> tuple[NDArray, NDArray]:
-        stiffness, axes = np.linalg.eigh(self.turning + self.turning.swapaxes(1, 2))
+        stiffness, axes = np.linalg.eigh(self.turning + self.turning.mT)
         size = np.abs(stiffness).max(initial=0.0) + (self.bending / self.node_length).max()
         size += (self.tension * self.unstretched).min()
         return np.maximum(stiffness / 2, 0.0) + _SPIN * size, axes
@@ -289,8 +294,8 @@ def node_properties(system: MooringSystem, mesh: Mesh) -> tuple[NDArray, NDArray
     added = lumped(
         water * dynamics.added_mass, water * dynamics.axial_added_mass, system.point_added_mass
     )
-    mass = lumped(system.mass_per_length, system.mass_per_length, np.asarray(system.point_mass))
-    displaced = lumped(water, water, system.density * np.asarray(system.point_volume))
+    mass = lumped(system.mass_per_length, system.mass_per_length, system.point_mass)
+    displaced = lumped(water, water, system.density * system.point_volume)
     diameter = system.diameter
     area = lumped(
         diameter * dynamics.drag, np.pi * diameter * dynamics.axial_drag, system.point_drag
@@ -359,7 +364,7 @@ def _mesh(system, state, spans, lines, points, nodes) -> Mesh:
         arc=part * system.length[line],
         position=np.concatenate([position, at[points]]),
         across=spans.basis[np.r_[line, np.full(len(points), lines[0])], :, 2],
-        axis=(point_rotations(system, at) @ system.point_axis[..., None])[points, :, 0],
+        axis=point_axes(system, at)[points],
         tension=np.maximum(
             (tension[first] + tension[first + 1]) / 2, MIN_TENSION * weight[of_element]
         ),
@@ -384,9 +389,7 @@ def _mesh(system, state, spans, lines, points, nodes) -> Mesh:
 def _joined(system, state, spans, mesh: Mesh) -> tuple[Mesh, Coordinates]:
     """Return the mesh with its joints, and the coordinates that tie its nodes together."""
     n, at, axes = len(mesh.position), state.point_position, spans.basis[mesh.lines[0]]
-    owner = np.arange(len(at))  # the point whose coordinates move a point
-    for body in system.bodies:
-        owner[body] = body[0]
+    owner = system.owner  # the point whose coordinates move a point
     tied = np.r_[mesh.ends.ravel(), len(mesh.line) : n]
     point = np.r_[system.ends[mesh.lines].ravel(), mesh.points]
     clamp = system.dynamics.clamp[mesh.lines].reshape(-1, 3)
@@ -495,7 +498,7 @@ def _rest_lengths(system, mesh: Mesh) -> NDArray:
     """Return the lengths (e,) at which the elements, linearised, have no tension."""
     out = np.array(mesh.unstretched)
     for k, curve in enumerate(system.strain_curves):
-        if curve is not None and (on_line := mesh.line[mesh.first] == k).any():
+        if curve is not None and (on_line := mesh.element_line == k).any():
             out[on_line] *= (
                 1 + curve.tangent(mesh.tension[on_line][0], mesh.tension[on_line][-1])[0]
             )
@@ -508,7 +511,7 @@ def _drag(
     """Return the drag of the current on the coordinates (q,), and its derivative (q, q)."""
     if system.flow is None:
         return 0.0, 0.0
-    first, line = mesh.first, mesh.line[mesh.first]
+    first, line = mesh.first, mesh.element_line
     half = 0.5 * system.density * system.diameter[line] * mesh.unstretched
     factors = half * system.dynamics.drag[line], half * np.pi * system.dynamics.axial_drag[line]
     velocity = current_velocity(

@@ -207,12 +207,12 @@ class MooringSystem:
     gravity: float
     density: float
     seabed_offset: NDArray = _ZEROS
-    point_mass: NDArray | None = None
-    point_volume: NDArray | None = None
-    point_force: NDArray | None = None
+    point_mass: NDArray = _ZEROS
+    point_volume: NDArray = _ZEROS
+    point_force: NDArray = _ZEROS
     dynamics: LineDynamics | None = None
     floater_origin: NDArray = field(default_factory=lambda: np.zeros((1, 3)))
-    floater_heading: NDArray | None = None
+    floater_heading: NDArray = _ZEROS
     point_floater: NDArray = _ZEROS
     point_body: NDArray = _ZEROS
     point_drag: NDArray = _ZEROS
@@ -282,8 +282,8 @@ class MooringSystem:
     @cached_property
     def point_load(self) -> NDArray:
         """Force on the points (p, 3) [N]: external force plus buoyancy minus weight."""
-        load, volume, mass = map(np.array, (self.point_force, self.point_volume, self.point_mass))
-        load[..., 2] += (self.density * volume - mass) * self.gravity
+        load = np.array(self.point_force)
+        load[..., 2] += (self.density * self.point_volume - self.point_mass) * self.gravity
         return frozen(load)
 
     @property
@@ -315,7 +315,7 @@ class MooringSystem:
     @cached_property
     def vessel_axes(self) -> NDArray:
         """Axes (v, 3, 3) of the floater of each vessel point, at zero offset."""
-        heading = np.asarray(self.floater_heading)[self.point_floater[self.points["vessel"]]]
+        heading = self.floater_heading[self.point_floater[self.points["vessel"]]]
         return about_axis(heading, 2)
 
     @cached_property
@@ -323,6 +323,14 @@ class MooringSystem:
         """Indices of the points of each free body."""
         numbers = np.unique(self.point_body[self.point_body > 0])
         return [np.flatnonzero(self.point_body == number) for number in numbers]
+
+    @cached_property
+    def owner(self) -> NDArray:
+        """The point (p,) that stands for each point: itself, or the first of its free body."""
+        out = np.arange(len(self.point_names))
+        for body in self.bodies:
+            out[body] = body[0]
+        return out
 
     @cached_property
     def ends(self) -> NDArray:
@@ -382,7 +390,7 @@ def subsystem(system: MooringSystem, lines: ArrayLike) -> tuple[MooringSystem, N
     lines = np.asarray(lines, dtype=int)
     used = np.unique(system.ends[lines])
     kept = np.unique(np.concatenate([used, *(b for b in system.bodies if np.isin(b, used).any())]))
-    carrier = np.asarray(system.point_floater)
+    carrier = system.point_floater
     floaters = np.unique(carrier[np.intersect1d(kept, system.points["vessel"])])
     floaters = floaters if len(floaters) else np.zeros(1, dtype=int)
     changes: dict[str, Any] = {n: getattr(system, n)[kept] for n in (*_PER_POINT, "point_body")}
@@ -395,7 +403,7 @@ def subsystem(system: MooringSystem, lines: ArrayLike) -> tuple[MooringSystem, N
         arrays = {n: v[lines] for n, v in vars(system.dynamics).items() if n != "in_waves"}
         changes["dynamics"] = replace(system.dynamics, **arrays)
     changes["point_floater"] = np.searchsorted(floaters, carrier[kept]) % len(floaters)
-    changes["floater_heading"] = np.asarray(system.floater_heading)[floaters]
+    changes["floater_heading"] = system.floater_heading[floaters]
     return replace(system, floater_origin=system.floater_origin[floaters], **changes), floaters
 
 
@@ -435,29 +443,28 @@ def _check_lines(system: MooringSystem) -> None:
 def _check_points(system: MooringSystem) -> None:
     """Raise ValueError for anchors below the seabed and for connect points that nothing holds."""
 
-    def named(points: NDArray) -> str:
-        return "point " + ", ".join(str(system.point_names[i]) for i in points)
-
     fixed, free = system.points["fixed"], system.points["connect"]
     depth = system.depth_at(system.position[..., fixed, :])
     allowed = SEABED_TOLERANCE if system.bathymetry is None else BATHYMETRY_TOLERANCE
     buried = system.position[..., fixed, 2] < -depth - allowed * system.length_scale
     if buried.any():
-        which = named(fixed[buried.reshape(-1, len(fixed)).any(axis=0)])
+        which = named_points(system, fixed[buried.nonzero()[-1]])
         raise ValueError(f"{which} is below the seabed at z = {-depth[buried][0]:g} m: raise it")
     if len(held := np.setdiff1d(np.flatnonzero(system.point_body), free)):
-        raise ValueError(f"{named(held)} belongs to a free body, so its kind must be connect")
+        raise ValueError(
+            f"{named_points(system, held)} belongs to a free body, so its kind must be connect"
+        )
     for lines, points in system.legs if len(free) else ():
         if np.isin(system.ends[lines], free).all():
             raise ValueError(
-                f"{named(points)} is disconnected: no line leads from it to an anchor or a "
-                "floater; attach a line or remove the point"
+                f"{named_points(system, points)} is disconnected: no line leads from it to an "
+                "anchor or a floater; attach a line or remove the point"
             )
 
 
 def _check_floaters(system: MooringSystem) -> None:
     """Raise ValueError unless every point has the index of a floater."""
-    origin, carrier = system.floater_origin, np.asarray(system.point_floater)
+    origin, carrier = system.floater_origin, system.point_floater
     if origin.shape[1:] != (3,):
         raise ValueError(f"floater_origin has shape {origin.shape}, needs (m, 3)")
     points = len(system.point_names)
@@ -468,9 +475,14 @@ def _check_floaters(system: MooringSystem) -> None:
         )
 
 
+def named_points(system: MooringSystem, points: NDArray) -> str:
+    """Return the names of points for a message, each once."""
+    return "point " + ", ".join(str(system.point_names[i]) for i in np.unique(points))
+
+
 def refuse_lines(system: MooringSystem, bad: NDArray, problem: str) -> None:
     """Raise ValueError with the names of the marked lines (..., l)."""
     if bad.any():
-        marked = np.flatnonzero(bad.reshape(-1, bad.shape[-1]).any(axis=0))
+        marked = np.unique(bad.nonzero()[-1])
         names = ", ".join(str(system.line_names[i]) for i in marked)
         raise ValueError(f"line {names}: {problem}")

@@ -133,7 +133,7 @@ class QuasiStaticMooring(Force):
     @cached_property
     def scale(self) -> np.ndarray:
         """Fairlead displacement over the water depth (1 or b, d) per unit of each motion."""
-        fairleads = self.system.position[..., np.array(self.system.point_kind) == "vessel", :]
+        fairleads = self.system.position[..., self.system.points["vessel"], :]
         length = self.system.length_scale
         lever = np.linalg.norm(fairleads, axis=-1).max(axis=-1, initial=length / 200)
         return np.reshape(lever, (-1, 1)) ** self._rotations / length
@@ -142,9 +142,7 @@ class QuasiStaticMooring(Force):
         """Return the expected loads for mean positions (b, d) and covariances (b, d, d)."""
         variance, axes = np.linalg.eigh(covariance * self.scale[:, None] * self.scale[..., None])
         std = np.sqrt(np.where(variance > NEGLIGIBLE_MOTION**2, variance, 0.0))
-        nodes = (_NODE * std[..., None] * axes.swapaxes(1, 2) / self.scale[:, None])[
-            :, std.any(axis=0)
-        ]
+        nodes = (_NODE * std[..., None] * axes.mT / self.scale[:, None])[:, std.any(axis=0)]
         points = np.concatenate([np.zeros_like(mean[:, None]), nodes, -nodes], axis=1)
         state = mooring_state(self.system, mean + points.swapaxes(0, 1))
 

@@ -17,7 +17,7 @@ from typing import NamedTuple
 import numpy as np
 from numpy.typing import NDArray
 
-from model.conventions import freeze
+from model.conventions import about_axis, freeze
 from model.describe import brief_repr
 
 _SLACK = 1e-12  # smallest tension over the weight of the line
@@ -75,8 +75,7 @@ class Bathymetry:
 
     @property
     def _turn(self) -> NDArray:
-        cosine, sine = np.cos(self.axes[2]), np.sin(self.axes[2])
-        return np.array([[cosine, -sine], [sine, cosine]])
+        return about_axis(self.axes[2], 2)[:2, :2]
 
 
 def _cell(grid: NDArray, at: NDArray) -> tuple[NDArray, NDArray, NDArray]:

@@ -269,8 +269,8 @@ def _in_current(system: MooringSystem, spans: Spans) -> Spans:
     flexibility += (size / spans.stiffness[..., None, None])[..., None, None] * along
     unknowns = np.zeros((3, 3, 4))  # x, y, and z in the first and in the last part
     unknowns[:, 0, 0] = unknowns[:, 1, 1] = unknowns[0, 2, 2] = unknowns[2, 2, 3] = 1.0
-    matrix = (unknowns.swapaxes(1, 2) @ flexibility.sum(axis=-3) @ unknowns).sum(axis=-3)
-    gap = (unknowns.swapaxes(1, 2) @ (flexibility @ gathered[..., None]).sum(axis=-3)).sum(axis=-3)
+    matrix = (unknowns.mT @ flexibility.sum(axis=-3) @ unknowns).sum(axis=-3)
+    gap = (unknowns.mT @ (flexibility @ gathered[..., None]).sum(axis=-3)).sum(axis=-3)
     matrix += 1e-9 * (spans.length / spans.stiffness)[..., None, None] * np.eye(4)
     change = np.linalg.solve(matrix, gap)[..., 0]
     at_a = np.where(touchdown[..., 1:] > 0, change[..., :3], change[..., [0, 1, 3]])

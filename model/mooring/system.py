@@ -27,7 +27,7 @@ from model.describe import brief_repr
 from model.environment.current import current_velocity
 from model.mooring.catenary import EndForces
 from model.mooring.network import LineDynamics as LineDynamics
-from model.mooring.network import MooringSystem, refuse_lines
+from model.mooring.network import MooringSystem, named_points, refuse_lines
 from model.mooring.network import usual_dynamics as usual_dynamics
 from model.mooring.spans import Spans, cylinder_drag, solve_spans
 
@@ -221,11 +221,16 @@ def point_rotations(system: MooringSystem, position: NDArray) -> NDArray:
     return out
 
 
+def point_axes(system: MooringSystem, position: NDArray) -> NDArray:
+    """Return the axes (..., p, 3) of the points at positions (..., p, 3)."""
+    return (point_rotations(system, position) @ system.point_axis[..., None])[..., 0]
+
+
 def point_loads(system: MooringSystem, position: NDArray) -> NDArray:
     """Return the forces (..., p, 3) on connect points, other than those of lines and seabed."""
     if system.flow is None:
         return system.point_load
-    axis = (point_rotations(system, position) @ system.point_axis[..., None])[..., 0]
+    axis = point_axes(system, position)
     velocity = current_velocity(system.flow, position[..., 2])
     drag = cylinder_drag(velocity, axis, *(0.5 * system.density * system.point_drag.T))
     return system.point_load + drag
@@ -432,19 +437,15 @@ def _free_stiffness(system, position, motion, normal, force, rate):
 def _check_converged(system, position, force, scale):
     """Raise ValueError with the points out of equilibrium, or with bodies below the seabed."""
 
-    def named(marked):
-        points = np.flatnonzero(marked.reshape(-1, marked.shape[-1]).any(axis=0))
-        return "point " + ", ".join(str(system.point_names[i]) for i in points)
-
     lost = ~(np.abs(force) <= 1e-6 * scale[..., None])
     if lost.any():
-        points = (lost[..., None, None, :] & (_free_motion(system, position) != 0)).any((-1, -2))
-        raise ValueError(
-            f"{named(points)}: no equilibrium found; check its lines, mass, volume and force"
-        )
+        moves = lost[..., None, None, :] & (_free_motion(system, position) != 0)
+        which = named_points(system, moves.nonzero()[-3])
+        raise ValueError(f"{which}: no equilibrium found; check its lines, mass, volume and force")
     if np.any(sunk := (system.point_body > 0) & (position[..., 2] < -system.depth_at(position))):
+        which = named_points(system, sunk.nonzero()[-1])
         raise ValueError(
-            f"{named(sunk)}: its free body or rod reaches the seabed, which is not modelled; "
+            f"{which}: its free body or rod reaches the seabed, which is not modelled; "
             "replace it by a free point"
         )
 

@@ -15,7 +15,7 @@ from model.dynamics.equilibrium import HORIZONTAL, drift
 from model.dynamics.force import ConstantMatrices
 from model.mooring.network import MooringSystem
 from model.mooring.quasi_static import QuasiStaticMooring
-from model.mooring.system import mooring_state, point_rotations
+from model.mooring.system import mooring_state, point_axes
 from model.system.assemble import System
 
 _HORIZONTAL = np.isin(PLATFORM_DOFS, HORIZONTAL)
@@ -59,9 +59,7 @@ def steady_load(
 
     They are taken at zero yaw and keep their direction, as under a nacelle that tracks the wind.
     """
-    stiffness = reindex(
-        reindex(system.stiffness, system.dofs, PLATFORM_DOFS), system.dofs, PLATFORM_DOFS, 0
-    )
+    stiffness = reindex(system.stiffness, system.dofs, PLATFORM_DOFS, 0, 1)
     return ConstantMatrices(
         "weight, buoyancy and steady loads",
         PLATFORM_DOFS,
@@ -90,7 +88,7 @@ def seen_from(system: MooringSystem, offset: np.ndarray) -> MooringSystem:
     turn, points = attitude(offset[3:]), mooring_state(system, offset).point_position
     on_floater = np.array(system.point_kind)[:, None] == "vessel"
     position = np.where(on_floater, system.position, (points - offset[:3]) @ turn)
-    axis = (point_rotations(system, points) @ system.point_axis[..., None])[..., 0]
+    axis = point_axes(system, points)
     return replace(
         system,
         position=position,
@@ -102,10 +100,7 @@ def seen_from(system: MooringSystem, offset: np.ndarray) -> MooringSystem:
 
 def _ends(system: MooringSystem, lines: np.ndarray) -> np.ndarray:
     """Return the points (2, l) at the ends of lines; a free body counts as its first point."""
-    point = np.arange(len(system.point_names))
-    for body in system.bodies:
-        point[body] = body[0]
-    return point[system.ends[lines].T]
+    return system.owner[system.ends[lines].T]
 
 
 def _groups(system: MooringSystem, lines: np.ndarray, joins: np.ndarray) -> list[np.ndarray]:

@@ -17,6 +17,7 @@ from itertools import pairwise
 import numpy as np
 from numpy.typing import NDArray
 
+from model.conventions import even_angles
 from model.sizing.hull import Hull, Member
 
 # Drag coefficients. Those of semisubmersibles are OC4's at every size (NREL/TP-5000-60601).
@@ -29,7 +30,7 @@ KEEL_AXIAL_DRAG = 2 * 1.12  # disc across the flow (DNV-RP-C205, appendix E), as
 
 def ring(radius: float, elevation: float, count: int, first: float = np.pi) -> NDArray:
     """Return points (count, 3) evenly spaced around the tower axis, from an azimuth [rad]."""
-    angle = first + 2 * np.pi * np.arange(count) / count
+    angle = first + even_angles(count)
     x, y = np.round([np.cos(angle), np.sin(angle)], 14)  # 0 and 0.5 exactly
     return np.column_stack([radius * x, radius * y, np.full(count, elevation)])
 

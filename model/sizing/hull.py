@@ -6,6 +6,7 @@ Coordinates refer to the tower axis at still water. Members must not overlap, ex
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -167,9 +168,9 @@ class Hull:
     @property
     def plating(self) -> tuple[Plating, ...]:
         """The steel by part and thickness."""
-        masses: dict[tuple[str, float], float] = {}
+        masses: dict[tuple[str, float], float] = defaultdict(float)
         for m, mass in zip(self.members, self.steel[:, 3, 3].tolist(), strict=True):
-            masses[m.part, m.wall] = masses.get((m.part, m.wall), 0.0) + mass
+            masses[m.part, m.wall] += mass
         return tuple(
             Plating(name=part, area=mass / (STEEL_DENSITY * wall), thickness=wall)
             for (part, wall), mass in masses.items()

@@ -112,8 +112,8 @@ def _peak(dof: str) -> Getter:
 
 
 def _slack(design: AnalysedDesign, _: str) -> float:
-    mooring, kind = design.floater.mooring, np.array(design.floater.mooring.point_kind)
-    chord = mooring.position[kind == "fixed"] - mooring.position[kind == "vessel"]
+    mooring = design.floater.mooring
+    chord = mooring.position[mooring.points["fixed"]] - mooring.position[mooring.points["vessel"]]
     return (_by_leg(design, mooring.length) / np.linalg.norm(chord, axis=-1)).max()
 
 

@@ -62,7 +62,7 @@ class DesignSpace:
     @property
     def size(self) -> int:
         """Number of designs in the space."""
-        return int(np.prod([v.count for v in self.variables]))
+        return int(self.counts.prod())
 
     @property
     def counts(self) -> np.ndarray:
@@ -98,9 +98,7 @@ class DesignSpace:
 
     def every(self) -> np.ndarray:
         """Return all indices (N, v) of the grid, the last variable running fastest."""
-        return np.stack(
-            np.meshgrid(*[np.arange(c) for c in self.counts], indexing="ij"), axis=-1
-        ).reshape(-1, len(self.variables))
+        return np.indices(self.counts.tolist()).reshape(len(self.variables), -1).T
 
     def reduced(self, designs) -> DesignSpace:
         """Return the smallest part of the grid that contains designs (N, d)."""

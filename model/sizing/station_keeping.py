@@ -133,7 +133,7 @@ def catenary_mooring(
         When no chain holds the load in this depth.
     """
     fairleads = np.asarray(fairleads, dtype=float)
-    height, water = depth + float(fairleads[0, 2]), {"density": density, "gravity": gravity}
+    height = depth + float(fairleads[0, 2])
     maximum = _UPWIND_FACTOR * DYNAMICS * load
     for size in SIZES:
         line, strength = chain(float(size))
@@ -141,7 +141,16 @@ def catenary_mooring(
         length = 1.1 * float(np.sqrt(height**2 + 2 * height * maximum / weight))
         if length > LONGEST * height or SAFETY * (maximum + weight * height) > strength:
             continue
-        found = _spread(fairleads, length, load, offset, line=line, depth=depth, **water)
+        found = _spread(
+            fairleads,
+            length,
+            load,
+            offset,
+            line=line,
+            depth=depth,
+            density=density,
+            gravity=gravity,
+        )
         if found is not None and _holds(found, DYNAMICS * load, strength):
             return _summary("chain", found, load, float(size), strength)
     raise ValueError(
@@ -264,7 +273,7 @@ def tendon_mooring(
         When a tendon would go slack, or none is strong enough.
     """
     porches = np.asarray(porches, dtype=float)
-    count, water = len(porches), {"density": density, "gravity": gravity}
+    count = len(porches)
     change = load * arm * float(np.abs(porches[:, 0]).max() / np.sum(porches[:, 0] ** 2))
     if DYNAMICS * change > pretension / count:
         raise ValueError(
@@ -279,7 +288,9 @@ def tendon_mooring(
         line, strength = strand(float(size))
         if SAFETY * maximum <= strength:
             length = height / (1 + pretension / count / line.axial_stiffness)
-            found = mooring_lines(anchors, porches, length, line=line, depth=depth, **water)
+            found = mooring_lines(
+                anchors, porches, length, line=line, depth=depth, density=density, gravity=gravity
+            )
             return _summary("tendon", found, load, float(size), strength)
     raise ValueError(
         f"no tendon up to {SIZES[-1] * 1000.0:.0f} mm holds {maximum / 1000000.0:.1f} MN; use more"

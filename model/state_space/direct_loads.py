@@ -30,6 +30,7 @@ from model.state_space.rational import (
     realisation,
     stalled,
 )
+from model.state_space.sensitivity import largest_of_unit
 
 _TOLERANCE = 0.015  # root mean square error of a direct term, over σ of its channel
 _MINOR = 0.01  # of the largest σ of the same unit: smaller channels are compared with this part
@@ -127,7 +128,7 @@ def _with_missed_responses(
 def _inverse_std(amplitudes: NDArray, units: Sequence[str]) -> NDArray:
     """Return 1/σ (c,) of channels with amplitudes (n, c); zero for those at rest."""
     std = np.linalg.norm(amplitudes, axis=0)
-    std = np.maximum(std, _MINOR * (std * np.equal.outer(units, units)).max(axis=1))
+    std = np.maximum(std, _MINOR * largest_of_unit(std, units))
     return np.divide(1, std, out=np.zeros(len(std)), where=std > 0)
 
 

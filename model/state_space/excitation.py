@@ -42,7 +42,9 @@ from model.state_space.rational import (
     partial_fractions,
     parts,
     pole_at,
+    real_matrix,
     realisation,
+    side_by_side,
     stalled,
 )
 from model.state_space.sensitivity import ForceTargets
@@ -492,9 +494,9 @@ class _ForceFit:
         turn = targets.inverse_size[..., None] * np.exp(1j * targets.omega * shift)[:, None, None]
         counts = targets.inverse_size != 0
         weight = np.hstack([counts * targets.weight, counts * targets.phase_weight])
-        self.rows = weight[..., None] * _as_real(turn * targets.gain[..., live])
+        self.rows = weight[..., None] * real_matrix(turn * targets.gain[..., live])
         self.level = weight * np.hstack([counts, 0 * counts])
-        self.late = _parts(force * np.exp(-1j * omega * shift)[:, None])
+        self.late = side_by_side(force * np.exp(-1j * omega * shift)[:, None])
         self.force_weight = np.concatenate([force_weight, force_weight], axis=1)
 
     def with_pole(self, pole: complex) -> _ForceFit:
@@ -536,7 +538,9 @@ class _ForceFit:
     def _errors(self, x) -> NDArray:
         """Return the largest error of the responses at each frequency (n)."""
         force = self.basis[self.inside] @ x.reshape(-1, self.back.shape[1]).T
-        return np.abs(np.einsum("nij,nj->ni", self.rows, _parts(force)) - self.level).max(axis=1)
+        return np.abs(np.einsum("nij,nj->ni", self.rows, side_by_side(force)) - self.level).max(
+            axis=1
+        )
 
     def _normal_equations(self, weight) -> tuple[NDArray, NDArray]:
         """Return matrix (l f, l f) and right side (l f) of the normal equations.
@@ -547,16 +551,7 @@ class _ForceFit:
         square = np.zeros((len(self.basis), count, count))
         target = self.force_weight**2 * self.late
         rows = self.rows * weight[:, None, None]
-        square[self.inside] = np.swapaxes(rows, 1, 2) @ rows
+        square[self.inside] = rows.mT @ rows
         target[self.inside] += np.einsum("nij,ni->nj", rows, self.level * weight[:, None])
         square[:, range(count), range(count)] += self.force_weight**2
         return normal_equations([self.parts] * (count // 2), square, target)
-
-
-def _as_real(matrix: NDArray) -> NDArray:
-    """Return a complex matrix (n, i, j) as a real one (n, 2 i, 2 j), real parts first."""
-    return np.block([[matrix.real, -matrix.imag], [matrix.imag, matrix.real]])
-
-
-def _parts(values: NDArray) -> NDArray:
-    return np.concatenate([values.real, values.imag], axis=1)

@@ -282,43 +282,32 @@ def kinematic_outputs(
     known: LinearOutputs,
 ) -> LinearOutputs:
     """Return the outputs that co-simulation needs beside the known channels."""
-    platform, motions = PLATFORM_DOFS, tuple(MOTION_CHANNELS[d][0] for d in PLATFORM_DOFS)
+    motions = tuple(MOTION_CHANNELS[d][0] for d in PLATFORM_DOFS)
     motion = reindex(known.position, known.names, motions, 0)  # zero for locked motions
-    angles = [d in PLATFORM_DOFS[3:] for d in platform]
 
-    def channels(names, unit, rows, **more) -> LinearOutputs:
-        units = [unit] * len(names) if isinstance(unit, str) else unit
-        return make_outputs(names, units, system.dofs, **rows, **more)
+    def channels(units: Mapping[str, str], **rows) -> LinearOutputs:
+        return make_outputs(list(units), list(units.values()), system.dofs, **rows)
 
-    out = [
-        channels(
-            [f"{d}_velocity" for d in platform],
-            ["rad/s" if a else "m/s" for a in angles],
-            {"velocity": motion},
-        ),
-        channels(
-            [f"{d}_acceleration" for d in platform],
-            ["rad/s^2" if a else "m/s^2" for a in angles],
-            {"acceleration": motion},
-        ),
-    ]
     top = _top_motion(system, structure)[:3]
-    out.append(channels([f"tower_top_velocity_{a}" for a in "xyz"], "m/s", {"velocity": top}))
+    out = [
+        channels(motion_signals(PLATFORM_DOFS, 1), velocity=motion),
+        channels(motion_signals(PLATFORM_DOFS, 2), acceleration=motion),
+        channels({f"tower_top_velocity_{a}": "m/s" for a in "xyz"}, velocity=top),
+    ]
     if system.turbine.wind_speed > 0:
         hub = nacelle_motion(structure, system.turbine.frame, system.dofs, structure.rotor.apex)[:1]
         speed = [system.turbine.wind_speed]
         row = {"velocity": -hub @ system.of_turbine, "wind": [[1.0, 0.0, 0.0, 0.0]]}
-        out.append(channels(["relative_wind"], "m/s", row, mean=speed))
+        out.append(channels({"relative_wind": "m/s"}, **row, mean=speed))
     if mean.mooring is not None and system.mooring is not None:
         out.append(_fairlead_forces(system, mean.mooring, system.mooring))
     for point in points:
         rows = _translation(system, structure, point.position)
         position = point.position + rows @ mean.offset
-        names = [f"point_{point.name}_{{}}_{a}" for a in "xyz"]
         for quantity, unit in (("position", "m"), ("velocity", "m/s"), ("acceleration", "m/s^2")):
             start = position if quantity == "position" else 0.0
-            named = [n.format(quantity) for n in names]
-            out.append(channels(named, unit, {quantity: rows}, mean=start))
+            units = {f"point_{point.name}_{quantity}_{a}": unit for a in "xyz"}
+            out.append(channels(units, **{quantity: rows}, mean=start))
     return join_outputs([*out, *_feedback_outputs(system)])
 
 
@@ -336,7 +325,7 @@ def _feedback_outputs(system: System) -> Iterator[LinearOutputs]:
 
 def _fairlead_forces(system: System, state: MooringState, mooring: MooringSystem) -> LinearOutputs:
     """Return the force of every line on its fairlead."""
-    offset = np.asarray(state.offset)
+    offset = state.offset
     steps = np.diag(_SMALL)
     forces = fairlead_forces(mooring, np.concatenate([[offset], offset + steps, offset - steps]))
     forces = forces.reshape(13, -1)
@@ -353,7 +342,7 @@ def _fairlead_forces(system: System, state: MooringState, mooring: MooringSystem
 
 def fairlead_points(mooring: MooringSystem, state: MooringState) -> list[ConnectionPoint]:
     """Return the fairleads as points, with the forces of the lines in a mean position."""
-    forces = fairlead_forces(mooring, np.asarray(state.offset))
+    forces = fairlead_forces(mooring, state.offset)
     return [
         ConnectionPoint(name=f"fairlead{k + 1}", position=mooring.position[end], force=forces[k])
         for k, end in enumerate(mooring.end_b)
@@ -366,7 +355,7 @@ def lever_stiffness(mooring: MooringSystem, state: MooringState) -> NDArray:
     A rotation θ changes their moment by (θ × r) × F. With a catenary, this is most of the yaw
     stiffness.
     """
-    offset, out = np.asarray(state.offset), np.zeros((6, 6))
+    offset, out = state.offset, np.zeros((6, 6))
     arms = state.point_position[mooring.end_b] - offset[:3]
     on_hull = np.array(mooring.point_kind)[mooring.end_b, None] == "vessel"
     products = arms.T @ (fairlead_forces(mooring, offset) * on_hull)

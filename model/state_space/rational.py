@@ -330,6 +330,16 @@ def parts(basis: NDArray, axis: int = 0) -> NDArray:
     return np.stack([basis.real, basis.imag], axis)
 
 
+def side_by_side(values: NDArray) -> NDArray:
+    """Return the real parts beside the imaginary parts (n, 2 k) of values (n, k)."""
+    return np.concatenate([values.real, values.imag], axis=1)
+
+
+def real_matrix(matrix: NDArray) -> NDArray:
+    """Return a complex matrix (n, i, j) as a real one (n, 2 i, 2 j), real parts first."""
+    return np.block([[matrix.real, -matrix.imag], [matrix.imag, matrix.real]])
+
+
 def normal_equations(
     bases: Sequence[NDArray], square: NDArray, target: NDArray
 ) -> tuple[NDArray, NDArray]:
@@ -370,8 +380,8 @@ def _least_squares(omega, values, weight, basis: RationalBasis) -> RationalFit:
     """Return the least-squares fit of values (n, c) with given poles."""
     columns, out = basis(1j * omega), []
     for k in range(values.shape[1]):
-        left = _split(columns, weight[:, :, k])
-        right = _split(values[:, k : k + 1], weight[:, :, k])
+        left = weighted_parts(columns, weight[:, :, k])
+        right = weighted_parts(values[:, k : k + 1], weight[:, :, k])
         size = np.linalg.norm(left, axis=0)
         out.append(np.linalg.lstsq(left / size, right[:, 0], rcond=None)[0] / size)
     return basis.combine(np.stack(out, axis=1))
@@ -386,9 +396,9 @@ def _relocate(omega, values, weight, basis: RationalBasis, min_damping=MIN_DAMPI
     denominator = RationalBasis(poles, steep=False)(1j * omega)
     rows, energy = [], 0.0
     for k in range(values.shape[1]):
-        left = _split(numerator, weight[:, :, k])
-        right = _split(-values[:, k : k + 1] * denominator, weight[:, :, k])
-        energy += np.sum(_split(values[:, k : k + 1], weight[:, :, k]) ** 2)
+        left = weighted_parts(numerator, weight[:, :, k])
+        right = weighted_parts(-values[:, k : k + 1] * denominator, weight[:, :, k])
+        energy += np.sum(weighted_parts(values[:, k : k + 1], weight[:, :, k]) ** 2)
         both = np.concatenate([left / np.linalg.norm(left, axis=0), right], axis=1)
         triangle = np.asarray(np.linalg.qr(both, mode="r"))
         rows.append(triangle[left.shape[1] :, left.shape[1] :])
@@ -412,6 +422,6 @@ def _stable(values, min_damping: float) -> NDArray:
     return np.concatenate([-decay[real] + 0j, -decay[pairs] + 1j * values.imag[pairs]])
 
 
-def _split(matrix, weight) -> NDArray:
+def weighted_parts(matrix, weight) -> NDArray:
     """Return weighted real parts above weighted imaginary parts of a matrix (n, k)."""
     return np.concatenate([weight[0][:, None] * matrix.real, weight[1][:, None] * matrix.imag])

@@ -14,9 +14,15 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.blocks import Block, Signals, connect, numbered
-from model.conventions import PLATFORM_DOFS, dof_unit
+from model.conventions import PLATFORM_DOFS
 from model.mooring.channels import is_tension
-from model.state_space.equations import WINDS, LinearEquations, Transfer, force_signals
+from model.state_space.equations import (
+    WINDS,
+    LinearEquations,
+    Transfer,
+    force_signals,
+    motion_signals,
+)
 from model.state_space.rational import RationalFit, fit_proper, realisation
 from model.state_space.sensitivity import SMALL, excited
 from model.turbine.control.tangent import SENSED, SIGNALS
@@ -59,13 +65,10 @@ class RemainderFitter:
         """Return the remaining loads per velocity and per rotor signal, which equals its force."""
         equations, omega = self.equations, self.omega
         assert equations.remainder is not None
-        inputs = {}
+        inputs: dict[str, str] = {}
         for dof in equations.dofs:
-            if dof in equations.moving:
-                inputs[f"{dof}_velocity"] = f"{dof_unit(dof)}/s"
-            else:
-                inputs[dof] = dof_unit(dof)
-        drive = equations.drive(omega).swapaxes(1, 2) * self.motion
+            inputs |= motion_signals([dof], 1 if dof in equations.moving else 0)
+        drive = equations.drive(omega).mT * self.motion
         fit = self._fit("memory", equations.remainder(omega), drive, inputs, equations.loads)
         forces = dict(zip(equations.dofs, force_signals(equations.dofs), strict=True))
         return replace(fit, inputs={forces.get(name, name): u for name, u in inputs.items()})
@@ -126,7 +129,7 @@ class RemainderFitter:
             fit = search(self.omega, values[:, used, k], weight[:, used])
             a, b = realisation(fit.poles)
             matrix = np.block([[a, b[:, None]], [fit.coefficients.T, fit.constant[:, None]]])
-            own = dict(item for item, kept in zip(outputs.items(), used, strict=True) if kept)
+            own = dict(compress(outputs.items(), used))
             blocks.append(Block.of(matrix, numbered(f"{prefix}_{name}", len(a)), {name: unit}, own))
         return connect(blocks, inputs, outputs)
 

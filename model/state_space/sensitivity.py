@@ -16,6 +16,7 @@ from numpy.typing import NDArray
 
 from model.conventions import freeze
 from model.dynamics.dofs import reindex, unit_platform_forces
+from model.frequencies import midpoints
 from model.state_space.equations import LinearEquations, froude_factor
 
 # A phase error of 2 degrees counts as much as a relative error of 2 % in the magnitude.
@@ -137,9 +138,14 @@ class ResponseSensitivity:
         rate = self.omega[:, None, None] * np.abs(self.motion)
         change = (force[..., None] * rate[..., None, :]).max(axis=1)
         out = np.zeros((len(omega), 6, 6))
-        middle = (omega[1:] + omega[:-1]) / 2
+        middle = midpoints(omega)
         np.maximum.at(out, np.searchsorted(middle, self.omega, side="right"), change)
-        return np.maximum(out, np.swapaxes(out, 1, 2))
+        return np.maximum(out, out.mT)
+
+
+def largest_of_unit(sizes: NDArray, units: Sequence[str]) -> NDArray:
+    """Return for each channel (c,) the largest size among the channels of its unit."""
+    return np.where(np.equal.outer(units, units), sizes, 0.0).max(axis=1, initial=0.0)
 
 
 def excited(size: NDArray, units: Sequence[str], peak: NDArray | None = None) -> NDArray:
@@ -159,10 +165,7 @@ def excited(size: NDArray, units: Sequence[str], peak: NDArray | None = None) ->
     (n, c) array of bool
     """
     peak = size.max(axis=0) if peak is None else peak
-    largest: dict[str, float] = {}
-    for p, unit in zip(peak, units, strict=True):
-        largest[unit] = max(p, largest.get(unit, 0.0))
-    of_unit = np.array([largest[unit] for unit in units])
+    of_unit = largest_of_unit(peak, units)
     return (size > _FAINT * peak) & (peak > _UNEXCITED * of_unit) & (size > 0)
 
 
@@ -200,7 +203,7 @@ def response_sensitivity(
         exact, damped = (gain @ loads)[..., 0], (lossy @ loads)[..., 0]
         used, inverse = _counted(exact, _smooth(exact, damped), equations.outputs.units, at_nodes)
         gains.append(gain[:, used, :q] @ unit)
-        motions.append((unit.T @ motion @ loads).swapaxes(1, 2).repeat(used.sum(), axis=1))
+        motions.append((unit.T @ motion @ loads).mT.repeat(used.sum(), axis=1))
         inverses.append(inverse)
     compliance, damped = (unit.T @ x[..., :q] @ unit for x in (motion, own_lossy))
     exact, damped = np.einsum("knii->kni", [compliance, damped])
@@ -209,7 +212,7 @@ def response_sensitivity(
     return ResponseSensitivity(
         omega=omega,
         gain=np.concatenate([*gains, compliance[:, own]], axis=1),
-        motion=np.concatenate([*motions, compliance.swapaxes(1, 2)[:, own]], axis=1),
+        motion=np.concatenate([*motions, compliance.mT[:, own]], axis=1),
         inverse_size=np.concatenate([*inverses, inverse], axis=1),
         compliance=compliance,
         radiation=equations.radiation(omega),

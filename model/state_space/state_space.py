@@ -11,6 +11,7 @@ from scipy.linalg import cholesky, matrix_balance, solve_continuous_lyapunov, sv
 
 from model.blocks import state_response
 from model.conventions import freeze
+from model.state_space.rational import realisation
 
 _WORST_CONDITION = 1e9  # of the eigenvectors; 7 of the 16 digits of a response then remain
 
@@ -104,10 +105,6 @@ class ModalForm:
         s and w of the pairs [rad/s].
     b, c, d, start, mean, initial, shared, shared_mean
         As in `StateSpace`.
-    condition : float
-        Of the scaled eigenvectors.
-    perturbation : float
-        Relative change of A that makes it diagonalisable, zero unless it is defective.
     """
 
     real: NDArray
@@ -121,19 +118,11 @@ class ModalForm:
     initial: NDArray
     shared: NDArray
     shared_mean: NDArray
-    condition: float
-    perturbation: float
 
     @property
     def a(self) -> NDArray:
         """The block-diagonal matrix A (n, n)."""
-        r, k = len(self.real), len(self.frequency)
-        out = np.zeros((r + 2 * k, r + 2 * k))
-        out[range(r), range(r)] = self.real
-        first = r + 2 * np.arange(k)
-        out[first, first] = out[first + 1, first + 1] = -self.decay
-        out[first, first + 1], out[first + 1, first] = self.frequency, -self.frequency
-        return out
+        return realisation(np.r_[self.real, -self.decay + 1j * self.frequency])[0]
 
     def state_response(self, omega: NDArray) -> NDArray:
         """Return C (iω - A)⁻¹ B (n, p, m) at frequencies (n,) [rad/s], as a sum over the poles."""
@@ -186,11 +175,9 @@ def modal_form(system: StateSpace) -> ModalForm:
             initial=system.initial,
             shared=system.shared,
             shared_mean=system.shared_mean,
-            condition=1.0,
-            perturbation=0.0,
         )
     _, (scale, _) = matrix_balance(system.a, permute=False, separate=True)
-    values, vectors, perturbation, condition = _eigenvectors(system.a / scale[:, None] * scale)
+    values, vectors = _eigenvectors(system.a / scale[:, None] * scale)
     real = np.flatnonzero(values.imag == 0)
     pairs = np.flatnonzero(values.imag > 0)
     real, pairs = real[np.argsort(-values[real].real)], pairs[np.argsort(np.abs(values[pairs]))]
@@ -217,19 +204,17 @@ def modal_form(system: StateSpace) -> ModalForm:
         initial=(left @ system.initial) * size[:, None],
         shared=system.shared @ basis / size,
         shared_mean=system.shared_mean,
-        condition=condition,
-        perturbation=perturbation,
     )
 
 
-def _eigenvectors(a: NDArray) -> tuple[NDArray, NDArray, float, float]:
-    """Return eigenvalues, well-conditioned eigenvectors, the change they need and the condition."""
+def _eigenvectors(a: NDArray) -> tuple[NDArray, NDArray]:
+    """Return eigenvalues and well-conditioned eigenvectors of a matrix, changed if necessary."""
     noise = np.random.default_rng(0).standard_normal(a.shape) * np.abs(a).max()
     for perturbation in (0.0, 1e-15, 1e-14, 1e-13, 1e-12, 1e-11, 1e-10):
         values, vectors = np.linalg.eig(a + perturbation * noise)
-        condition = float(np.linalg.cond(vectors))
+        condition = np.linalg.cond(vectors)
         if condition < _WORST_CONDITION:
-            return values, vectors, perturbation, condition
+            return values, vectors
     raise ValueError(
         f"the state space cannot be split into modes (condition {condition:.1g}); leave a "
         "degree of freedom out"

@@ -13,10 +13,10 @@ from itertools import product
 
 import numpy as np
 from numpy.typing import NDArray
-from scipy.interpolate import make_interp_spline
+from scipy.interpolate import NdBSpline, make_interp_spline
 
 from model.conventions import freeze, point_motion
-from model.mooring.system import mooring_state
+from model.mooring.system import mooring_state, tension_names
 from model.state_space.ports import DEVIATIONS
 from model.state_space.state_space import StateSpace
 from model.system.assemble import MeanPosition, System
@@ -97,7 +97,7 @@ class TensionTable:
         nodes, weights = np.polynomial.hermite_e.hermegauss(_NODES)
         spread = axes * np.sqrt(np.maximum(variance, 0.0))
         points = self.motion @ mean + np.array(list(product(nodes, nodes))) @ spread.T
-        values, slopes = map(np.array, zip(*map(self._tangent, points), strict=True))
+        values, slopes = self._tangent(points)
         expected = partial(np.average, axis=0, weights=np.outer(weights, weights).ravel())
         slope, variance = expected(slopes), expected((values - expected(values)) ** 2)
         linear = np.einsum("ki,ij,kj->k", slope, covariance, slope)
@@ -107,24 +107,13 @@ class TensionTable:
         return slope
 
     def _tangent(self, at: NDArray) -> tuple[NDArray, NDArray]:
-        """Return the tensions (k,) and their slopes (k, 6) at a horizontal offset (2,)."""
-        position = np.clip((at - self.first) / self.step, 0, len(self.coefficients) - 3)
-        cell = np.clip(position.astype(int), 0, len(self.coefficients) - 4)
-        (x, y), (dx, dy) = _weights(position - cell)
-        near = self.coefficients[cell[0] : cell[0] + 4, cell[1] : cell[1] + 4]
-        value, along, across = (
-            np.einsum("i,j,ijk->k", a, b, near) for a, b in ((x, y), (dx, y), (x, dy))
-        )
-        slope = np.stack([along, across], axis=1) / self.step @ self.motion
-        return value, slope
-
-
-def _weights(fraction: NDArray) -> tuple[NDArray, NDArray]:
-    """Return the four B-splines (2, 4) at a fraction (2,) of a cell, and their derivatives."""
-    s, r = fraction[:, None], 1 - fraction[:, None]
-    weight = [r**3, 3 * s**3 - 6 * s**2 + 4, 3 * r**3 - 6 * r**2 + 4, s**3]
-    slope = [-3 * r**2, 9 * s**2 - 12 * s, 12 * r - 9 * r**2, 3 * s**2]
-    return np.hstack(weight) / 6, np.hstack(slope) / 6
+        """Return tensions (..., k) and their slopes (..., k, 6) at horizontal offsets (..., 2)."""
+        cells = len(self.coefficients) - 3
+        knots = np.arange(-3.0, cells + 4)
+        spline = NdBSpline((knots, knots), self.coefficients, 3)
+        position = np.clip((at - self.first) / self.step, 0, cells)
+        per_cell = np.stack([spline(position, nu=nu) for nu in ((1, 0), (0, 1))], axis=-1)
+        return spline(position), per_cell / self.step @ self.motion
 
 
 def tension_table(
@@ -145,16 +134,15 @@ def tension_table(
     """
     mooring = system.mooring
     assert mooring is not None
-    fairlead = mooring.position[np.array(mooring.point_kind) == "vessel"].mean(axis=0)
+    fairlead = mooring.position[mooring.points["vessel"]].mean(axis=0)
     motion = point_motion(fairlead)[:2]
     positions = np.asarray(means) @ motion.T
     first, last = positions.min(axis=0) - reach, positions.max(axis=0) + reach
     x, y = np.linspace(first, last, CELLS + 1).T
     offset = np.stack(np.meshgrid(x, y, indexing="ij"), axis=-1)
     values = _tensions_at(system, mean, offset)
-    lines = range(1, len(mooring.line_names) + 1)
     return TensionTable(
-        outputs=(*(f"T[{k}]" for k in lines), *(f"T_a[{k}]" for k in lines)),
+        outputs=tension_names(len(mooring.line_names)),
         motion=motion,
         first=first,
         step=(last - first) / CELLS,

@@ -50,10 +50,10 @@ class Decay:
         Equilibrium at the start of the fit, and its change per second.
     start, end, phase : float
         First and last amplitude, and first phase [rad] of the motion.
-    amplitude, cycle_period, cycle_damping : (k,) array
-        Mean amplitude, period [s] and damping ratio of cycles by logarithmic decrement.
-    time, fitted : (t,) array
-        [s], fitted motion.
+    amplitude, cycle_damping : (k,) array
+        Mean amplitude and damping ratio of cycles by logarithmic decrement.
+    time : (t,) array
+        Of the part of the record that is fitted [s].
     residual : float
         Fraction of the variance of the smoothed oscillation that the fit leaves.
     others : tuple of float
@@ -72,10 +72,8 @@ class Decay:
     end: float
     phase: float
     amplitude: np.ndarray
-    cycle_period: np.ndarray
     cycle_damping: np.ndarray
     time: np.ndarray
-    fitted: np.ndarray
     residual: float
     others: tuple[float, ...]
     resumes: bool
@@ -171,7 +169,7 @@ def free_decay(time, motion, period: float) -> Decay:
     period, fitted = 2 * np.pi / w, _history(x, time)
     oscillation = motion - offset - drift * (time - time[0])
     left, whole = (_smoothed(time, y, period).var() for y in (fitted - motion, oscillation))
-    amplitude, cycle_period, cycle_damping = _cycles(where, value - drift * where)
+    amplitude, cycle_damping = _cycles(value - drift * where)
     return Decay(
         period=period,
         linear=z1,
@@ -183,10 +181,8 @@ def free_decay(time, motion, period: float) -> Decay:
         end=float(_envelope(time, w, z1, z2, start)[-1]),
         phase=phase,
         amplitude=amplitude,
-        cycle_period=cycle_period,
         cycle_damping=cycle_damping,
         time=time,
-        fitted=fitted,
         residual=float(left / whole),
         others=tuple(sorted(others)),
         resumes=resumes,
@@ -246,14 +242,13 @@ def _fit(time, motion, where, value) -> tuple[np.ndarray, np.ndarray]:
     return found.x * scale, variance * inverse @ inverse.T
 
 
-def _cycles(where: np.ndarray, value: np.ndarray) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return amplitudes, periods and damping ratios of groups of cycles that lose about 15 %."""
+def _cycles(value: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Return amplitudes and damping ratios of groups of cycles that lose about 15 %."""
     half = np.abs(np.diff(value)) / 2
     loss = max(np.log(half[0] / half[-1]) / len(half), 1e-4)
     apart = int(np.clip(np.ceil(0.15 / loss), 1, max(len(half) - 2, 1)))
     first, last = half[:-apart], half[apart:]
-    periods = (where[1 + apart :] - where[: -1 - apart]) * 2 / (1 + apart)
-    return np.sqrt(first * last), periods, np.log(first / last) / (apart * np.pi)
+    return np.sqrt(first * last), np.log(first / last) / (apart * np.pi)
 
 
 def _history(x, time) -> np.ndarray:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import numpy as np
 from scipy.special import chdtri, ndtri
 
+from model.frequencies import in_band
+
 BANDS = ((0.006, 0.02), (0.02, 0.05), (0.05, 0.1), (0.1, 0.2))  # Hz
 WHOLE_BAND = (0.006, 0.199)
 _HANN_BINS = 35 / 18  # frequencies per independent value: 1 + 2 (2/3)² + 2 (1/6)²
@@ -49,7 +51,7 @@ def amplitude_error(model, reference, frequency, band=WHOLE_BAND) -> np.ndarray:
     -------
     (c,) array
     """
-    inside = (frequency >= band[0]) & (frequency <= band[1])
+    inside = in_band(frequency, band)
     model, reference = np.nan_to_num(model[inside]), np.nan_to_num(reference[inside])
     total = np.maximum((reference**2).sum(axis=0), 1e-300)
     return np.sqrt(((model - reference) ** 2).sum(axis=0) / total)
@@ -95,7 +97,7 @@ def log_error(model, reference, coherence, frequency, band=WHOLE_BAND) -> np.nda
     -------
     (c,) array
     """
-    inside = (frequency >= band[0]) & (frequency <= band[1])
+    inside = in_band(frequency, band)
     a, b, weight = (np.asarray(x)[inside] for x in (model, reference, coherence))
     usable = np.isfinite(a) & np.isfinite(b) & (a > 0) & (b > 0)
     ratio = np.log(np.where(usable, a, 1.0) / np.where(usable, b, 1.0))
@@ -119,7 +121,7 @@ def peak(values, frequency, band) -> tuple[np.ndarray, np.ndarray]:
     frequency, height : (c,) array
         NaN when the band has no frequency.
     """
-    inside = np.flatnonzero((frequency >= band[0]) & (frequency <= band[1]))
+    inside = np.flatnonzero(in_band(frequency, band))
     if not len(inside):
         return np.full(values.shape[1], np.nan), np.full(values.shape[1], np.nan)
     columns = np.arange(values.shape[1])

@@ -11,6 +11,7 @@ from scipy.interpolate import CubicSpline
 from scipy.spatial.transform import Rotation
 
 from model import fourier
+from model.conventions import unit_vector
 from model.environment.airy import wavenumber
 
 GAP = 3.5  # usual steps; a longer step is a gap
@@ -47,10 +48,10 @@ def at_origin(
 
     One end of the result lacks the waves that passed the probe outside the record.
     """
-    distance = probe[0] * np.cos(waves.heading) + probe[1] * np.sin(waves.heading)
+    distance = unit_vector(waves.heading) @ probe[:2]
     count, mean = len(elevation), elevation.mean()
     amplitudes = fourier.amplitudes(np.pad(elevation - mean, (0, count)))
-    omega = 2 * np.pi * np.fft.rfftfreq(2 * count, step)[1:]
+    omega = fourier.harmonics(2 * count, step)[1:]
     amplitudes[1:] *= np.exp(1j * wavenumber(omega, waves.depth, waves.gravity) * distance)
     return fourier.series(amplitudes, 2 * count)[:count] + mean
 
@@ -71,7 +72,7 @@ def wave_spectrum(records: Sequence[np.ndarray], step: float) -> tuple[np.ndarra
     length = min(length, *map(len, records))
     options = {"nperseg": length, "noverlap": 3 * length // 4}
     density = np.mean([scipy.signal.welch(r, **options)[1] for r in records], 0)
-    omega = 2 * np.pi * np.fft.rfftfreq(length, step)
+    omega = fourier.harmonics(length, step)
     density *= np.mean([r.var() for r in records]) / (density.sum() * omega[1])
     first = np.flatnonzero(density > 1e-2 * density.max())[0]
     kept = slice(max(first - 1, 1), np.flatnonzero(density > 1e-4 * density.max())[-1] + 2)

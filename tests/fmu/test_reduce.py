@@ -25,7 +25,7 @@ from model.state_space.rational import (
     starting_poles,
 )
 from model.state_space.remainder import _resonant_poles
-from model.state_space.sensitivity import ForceTargets
+from model.state_space.sensitivity import ForceTargets, ResponseSensitivity
 from model.state_space.state_space import (
     StateSpace,
     modal_form,
@@ -131,9 +131,25 @@ def test_a_block_diagonal_system_answers_by_its_modes():
     assert not none.any()
 
 
+def _fit_alone(hydro):
+    """Fit the radiation at all frequencies, with one response that does not count."""
+    none = np.zeros((1, 1, 6), dtype=complex)
+    responses = ResponseSensitivity(
+        omega=np.ones(1),
+        gain=none,
+        motion=none,
+        inverse_size=none[..., 0],
+        compliance=np.zeros((1, 6, 6)) + 0j,
+        radiation=np.zeros((1, 6, 6)) + 0j,
+        data=np.zeros(1, dtype=bool),
+        natural=np.zeros(0),
+    )
+    return fit_radiation(hydro, responses, hydro.omega)
+
+
 def test_radiation_of_a_known_kernel_is_found_again():
     hydro = _made_up_hydro()
-    found = fit_radiation(hydro)
+    found = _fit_alone(hydro)
     # the kernel is rational; the tail beyond the data (omega^-4 damping) is not
     assert found.largest_error < 2e-3
     assert set(found.blocks) == {("surge", "pitch"), ("sway", "roll"), ("heave",), ("yaw",)}
@@ -156,9 +172,7 @@ def test_noise_in_the_added_mass_does_not_spoil_the_wave_band():
     hydro, noise = _made_up_hydro(), np.zeros((6, 6))
     noise[2, 2], noise[2, 4], noise[4, 2] = 5e4, 3e6, 3e6
     signs = np.random.default_rng(1).standard_normal(len(hydro.omega)) * (hydro.omega > 2)
-    found = fit_radiation(
-        replace(hydro, added_mass=hydro.added_mass + signs[:, None, None] * noise)
-    )
+    found = _fit_alone(replace(hydro, added_mass=hydro.added_mass + signs[:, None, None] * noise))
     assert ("heave",) in found.blocks
     waves = hydro.omega[hydro.omega < 1.5]
     known = retardation_transform(hydro, waves)[:, 2, 2]
@@ -176,7 +190,7 @@ def test_radiation_is_passive_where_the_data_are_not():
     damping[stretch, 2, 2] = -0.03 * damping[:, 2, 2].max()
     from dataclasses import replace
 
-    found = fit_radiation(replace(hydro, radiation_damping=damping))
+    found = _fit_alone(replace(hydro, radiation_damping=damping))
     omega = np.linspace(1e-3, 10, 8000)
     heave = found(omega)[:, 2, 2].real
     peak = np.abs(retardation_transform(hydro, hydro.omega)[:, 2, 2]).max()
@@ -287,14 +301,11 @@ def test_the_modal_form_is_the_same_system(seed, n):
 
 
 def test_two_equal_poles_have_a_modal_form_too():
-    """A chain of two equal lags cannot be diagonalised; a change in its last digits can, and is
-    told.
-    """
+    """A chain of two equal lags cannot be diagonalised; a change in its last digits can."""
     space = _space(
         np.array([[-1.0, 1.0], [0.0, -1.0]]), np.array([[0.0], [1.0]]), np.array([[1.0, 0.0]])
     )
     modal = modal_form(space)
-    assert 0 < modal.perturbation <= 1e-10
     omega = np.geomspace(0.01, 10, 9)
     assert np.allclose(
         transfer_functions(modal, omega)[:, 0, 0], 1 / (1 + 1j * omega) ** 2, atol=1e-5
@@ -369,7 +380,7 @@ def test_a_singular_added_mass_does_not_spoil_the_waves():
     added_mass[:, 2, 2] += 2e5 / (2.90001**2 - hydro.omega**2)
     hydro, omega = replace(hydro, added_mass=added_mass), np.arange(0.3, 1.5, 0.1)
     known = retardation_transform(hydro, omega)[:, 2, 2]
-    error = np.abs(fit_radiation(hydro)(omega)[:, 2, 2] - known)
+    error = np.abs(_fit_alone(hydro)(omega)[:, 2, 2] - known)
     assert error.max() < 0.02 * np.abs(known).max()  # the tolerance of a response
 
 

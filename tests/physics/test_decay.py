@@ -52,9 +52,6 @@ def test_cycles_show_the_same_damping():
     time, motion = integrated(2 * 0.03 * MASS * OMEGA, 0.0, 4.0)
     found = free_decay(time, motion, 2 * np.pi / OMEGA)
     assert found.cycle_damping == pytest.approx(np.full(len(found.cycle_damping), 0.03), rel=0.05)
-    assert found.cycle_period == pytest.approx(
-        np.full(len(found.cycle_period), found.period), rel=0.01
-    )
     assert np.all(np.diff(found.amplitude) < 0)
 
 

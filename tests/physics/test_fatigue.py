@@ -2,6 +2,8 @@
 tower.
 """
 
+from dataclasses import replace
+
 import fatpack
 import numpy as np
 import pytest
@@ -223,7 +225,7 @@ def test_one_slope_is_the_textbook_formula():
     ranges = range_distribution(
         stress_moments(1e12 * SPECTRA["pitch and waves"], OMEGA), "narrow_band"
     )
-    curve = sn_curve("D", two_slopes=False)
+    curve = replace(sn_curve("D"), second_slope=None, second_intercept=None)
     m0 = 1e12 * np.trapezoid(SPECTRA["pitch and waves"], OMEGA)
     closed = ranges.rate * (2 * np.sqrt(2 * m0) / 1e6) ** 3 * gamma(2.5) / 10**12.164
     assert damage_rate(ranges, curve) == pytest.approx(closed, rel=1e-9)

@@ -142,8 +142,7 @@ def _write_moorings(mooring: MooringSystem, folder: Path) -> dict[str, str]:
 
 def plain(value: float) -> str:
     """Return a number as the shortest text that reads back as the same number."""
-    text = repr(float(value))
-    return text[:-2] if text.endswith(".0") and "e" not in text else text
+    return repr(float(value)).removesuffix(".0")
 
 
 def _digits(value: float) -> str:

@@ -94,9 +94,6 @@ def _copy_example(name: str, folder: Path) -> Path:
             copy_path(path, folder / _OTHER_EXAMPLE.sub("", relative))
     for path in list(folder.glob("input/*.fst")):
         write_file(path, _OTHER_EXAMPLE.sub("../", path.read_text(encoding="utf-8")))
-    has_records = any(folder.glob("reference/*"))  # an installed package has no time series
     for path in list(folder.glob("*.fowt")):
-        text = _OTHER_EXAMPLE.sub("", path.read_text(encoding="utf-8"))
-        head, rule, _ = text.partition(f"{'-' * 22} REFERENCE TIME SERIES")
-        write_file(path, head + "END of study\n" if rule and not has_records else text)
+        write_file(path, _OTHER_EXAMPLE.sub("", path.read_text(encoding="utf-8")))
     return folder / study.name

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -53,12 +54,9 @@ class Archive:
     visited: set[int] = field(default_factory=set)
 
     def __post_init__(self):
-        v, k = len(self.space.variables), len(self.names)
-        self.indices, self.designs = (
-            np.zeros((0, v), dtype=int),
-            np.zeros((0, len(self.space.names))),
-        )
-        self.values, self.violation = np.zeros((0, k)), np.zeros(0)
+        self.indices = np.zeros((0, len(self.space.variables)), dtype=int)
+        self.designs = np.zeros((0, len(self.space.names)))
+        self.values, self.violation = np.zeros((0, len(self.names))), np.zeros(0)
         if self.path is not None and self.path.is_file():
             self._load(self.path)
 
@@ -66,16 +64,17 @@ class Archive:
         """Return the rows (N) of designs at indices (N, v), evaluating new ones."""
         indices = np.asarray(indices, dtype=int)
         keys = [p.tobytes() for p in indices]
-        new = list(dict.fromkeys(k for k in keys if k not in self.known))
-        if new:
-            at = np.array([np.frombuffer(k, dtype=indices.dtype) for k in new])
-            for k in range(0, len(at), self.part or len(at)):
-                part = at[k : k + (self.part or len(at))]
-                designs = self.space.designs(part)
-                self._add(part, designs, self.evaluate(designs))
-                if self.part:
-                    self.save()
-            self.evaluated += len(new)
+        new = [
+            p for key, p in dict(zip(keys, indices, strict=True)).items() if key not in self.known
+        ]
+        size = self.part or max(len(new), 1)
+        for k in range(0, len(new), size):
+            part = np.array(new[k : k + size])
+            designs = self.space.designs(part)
+            self._add(part, designs, self.evaluate(designs))
+            if self.part:
+                self.save()
+        self.evaluated += len(new)
         found = np.array([self.known[k] for k in keys])
         self.visited.update(found.tolist())
         return found
@@ -88,6 +87,10 @@ class Archive:
     def value(self, name: str, rows=slice(None)) -> np.ndarray:
         """Return a quantity of rows."""
         return self.values[rows, self.names.index(name)]
+
+    def values_of(self, names: Sequence[str], rows) -> np.ndarray:
+        """Return the quantities (N, k) of rows."""
+        return np.column_stack([self.value(name, rows) for name in names])
 
     @property
     def feasible(self) -> np.ndarray:
@@ -110,8 +113,8 @@ class Archive:
         return int(rows[np.argmin(self.value(name, rows))]) if len(rows) else None
 
     def _add(self, indices, designs, found: Evaluation) -> None:
-        for k, index in enumerate(indices):
-            self.known[index.tobytes()] = len(self.violation) + k
+        for row, index in enumerate(indices, start=len(self.violation)):
+            self.known[index.tobytes()] = row
         columns = [found.names.index(n) for n in self.names]
         self.indices, self.designs = (
             np.concatenate([self.indices, indices]),
@@ -125,24 +128,18 @@ class Archive:
         """Write the archive to its file, whole or not at all."""
         if self.path is None:
             return
-        members = (
-            np.concatenate(
-                [np.stack([np.full(len(g), k), g], axis=1) for k, g in enumerate(self.generations)]
-            )
-            if self.generations
-            else np.zeros((0, 2), int)
-        )
+        members = [(k, row) for k, rows in enumerate(self.generations) for row in rows.tolist()]
         data = xr.Dataset(
             {
                 "place": (("design", "variable"), self.indices),
                 "dimension": (("design", "name_of_dimension"), self.designs),
                 "value": (("design", "quantity"), self.values),
                 "violation": ("design", self.violation),
-                "reason": (
-                    "design",
-                    np.array(self.reason, dtype=str) if self.reason else np.zeros(0, dtype="U1"),
+                "reason": ("design", np.array(self.reason, dtype=str)),
+                "member": (
+                    ("entry", "generation_and_design"),
+                    np.array(members, int).reshape(-1, 2),
                 ),
-                "member": (("entry", "generation_and_design"), members),
             },
             coords={
                 "variable": [v.name for v in self.space.variables],
@@ -161,8 +158,7 @@ class Archive:
 
     def _load(self, path: Path) -> None:
         try:
-            with xr.open_dataset(path, engine="h5netcdf") as data:
-                data = data.load()
+            data = xr.load_dataset(path, engine="h5netcdf")
         except (OSError, ValueError) as error:
             raise ModelError(
                 f"{path}: not a readable history ({error}); remove it or give another folder"
@@ -177,30 +173,27 @@ class Archive:
             names=self.names,
             values=data["value"].values,
             violation=data["violation"].values,
-            reason=tuple(str(r) for r in data["reason"].values),
+            reason=tuple(map(str, data["reason"].values)),
         )
         self._add(data["place"].values.astype(int), data["dimension"].values, found)
 
 
+def constraint_text(constraint: Constraint) -> str:
+    """Return a constraint as `failed_constraints` names it."""
+    return f"{constraint.quantity} {constraint.relation} {constraint.limit:.4g}"
+
+
 def failed_constraints(
-    archive: Archive, constraints: Sequence[Constraint] = ()
+    archive: Archive, constraints: Sequence[Constraint]
 ) -> list[tuple[str, int]]:
     """Count the designs by their first failure, most frequent first; constraints show limits."""
-    bounds = {
-        (c.quantity, f"{c.relation} {c.limit:.4g}"): f"{c.quantity} {c.relation} {c.limit:.4g}"
-        for c in constraints
-    }
-    counts: dict[str, int] = {}
-    for text in archive.reason:
-        if text:
-            quantity, bound = (
-                text.split(" ")[0],
-                " ".join(text.partition(" is not ")[2].split(" ")[:2]),
-            )
-            key = (
-                bounds.get((quantity, bound), quantity)
-                if bound
-                else re.sub(r"-?\d[\d.e+-]*", "..", text)
-            )
-            counts[key] = counts.get(key, 0) + 1
-    return sorted(counts.items(), key=lambda kv: -kv[1])
+    known = set(map(constraint_text, constraints))
+    counts: Counter[str] = Counter()
+    for text in filter(None, archive.reason):
+        quantity = text.split(" ")[0]
+        if bound := " ".join(text.partition(" is not ")[2].split(" ")[:2]):
+            constraint = f"{quantity} {bound}"
+            counts[constraint if constraint in known else quantity] += 1
+        else:
+            counts[re.sub(r"-?\d[\d.e+-]*", "..", text)] += 1
+    return counts.most_common()

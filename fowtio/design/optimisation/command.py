@@ -10,15 +10,13 @@ from fowtio.atomic import inside, output_folder, safe_name
 from fowtio.design.optimisation.report import optimisation_document
 from fowtio.design.optimisation.run import OptimisationResult, optimise_study
 from fowtio.design.optimisation.sensitivity import Findings, findings_of
-from fowtio.export.fmu.export import export_fmu
+from fowtio.export.fmu.export import export_study
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.parallel import workers
 from fowtio.progress import log
 from fowtio.report.document import Document, Rows
 from fowtio.report.folder import write_document
-from fowtio.study.building.model import build
 from fowtio.study.optimisation import load_optimisation
-from fowtio.study.study_file import load
 
 
 def run_optimisation(
@@ -94,4 +92,4 @@ def _export_optima(result: OptimisationResult, folder: Path, fmu: bool) -> dict[
 
 def _export_fmu(study: Path) -> None:
     log.info(f"building the FMU of {study.stem}")
-    export_fmu(build(load(study)), inside(study.parent, f"{study.stem}.fmu"))
+    export_study(study, inside(study.parent, f"{study.stem}.fmu"))

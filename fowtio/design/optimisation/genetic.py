@@ -19,18 +19,16 @@ from pymoo.operators.selection.tournament import TournamentSelection
 from pymoo.problems.static import StaticProblem
 
 WORST = 1e30  # objective of a design that did not get so far
+REDRAW_CHANCE = 0.2
+STEP_SIZE = 0.3  # standard deviation, in parts of the range of a variable
 
 
 class Redraw(Mutation):
     """Draws each variable anew on the grid with a chance, one variable at the least."""
 
-    def __init__(self, chance: float):
-        super().__init__(prob=1.0)
-        self.chance = chance
-
     def _do(self, problem, X, *args, random_state=None, **kwargs):
         x = X.astype(int)
-        change = chosen(x.shape, self.chance, random_state)
+        change = chosen(x.shape, REDRAW_CHANCE, random_state)
         bounds = zip(problem.xl.astype(int), problem.xu.astype(int), strict=True)
         drawn = np.stack(
             [random_state.integers(low, high + 1, size=len(x)) for low, high in bounds], axis=1
@@ -41,14 +39,10 @@ class Redraw(Mutation):
 class Step(Mutation):
     """Moves half of the variables, one at the least, by normal steps of a part of their range."""
 
-    def __init__(self, part: float):
-        super().__init__(prob=1.0)
-        self.part = part
-
     def _do(self, problem, X, *args, random_state=None, **kwargs):
         x = X.astype(int)
         change = chosen(x.shape, 0.5, random_state)
-        step = np.round(random_state.normal(size=x.shape) * self.part * (problem.xu - problem.xl))
+        step = np.round(random_state.normal(size=x.shape) * STEP_SIZE * (problem.xu - problem.xl))
         return np.where(change, np.clip(x + step, problem.xl, problem.xu).astype(int), x)
 
 
@@ -57,9 +51,7 @@ class Breeding(Mating):
 
     def __init__(self, fraction: float):
         super().__init__(
-            TournamentSelection(func_comp=fittest, pressure=4),
-            UniformCrossover(prob=1.0),
-            Step(0.3),
+            TournamentSelection(func_comp=fittest, pressure=4), UniformCrossover(prob=1.0), Step()
         )
         self.fraction = fraction
 
@@ -99,8 +91,7 @@ class Generational(GeneticAlgorithm):
         self.elite = elite
 
     def _advance(self, infills=None, **kwargs):
-        order = np.lexsort((self.pop.get("F")[:, 0], self.pop.get("CV")[:, 0]))
-        self.pop = Population.merge(self.pop[order[: self.elite]], infills)
+        self.pop = Population.merge(self.pop[ranking(self.pop)[: self.elite]], infills)
 
 
 def chosen(shape: tuple[int, int], chance: float, random_state) -> np.ndarray:
@@ -110,10 +101,14 @@ def chosen(shape: tuple[int, int], chance: float, random_state) -> np.ndarray:
     return out
 
 
+def ranking(pop) -> np.ndarray:
+    """Return the members in order: the smallest violation, then the smallest objective."""
+    return np.lexsort((pop.get("F")[:, 0], pop.get("CV")[:, 0]))
+
+
 def fittest(pop, groups, **_) -> np.ndarray:
-    """Return the winner of each group: the smallest violation, then the smallest objective."""
-    rank = np.empty(len(pop), dtype=int)
-    rank[np.lexsort((pop.get("F")[:, 0], pop.get("CV")[:, 0]))] = np.arange(len(pop))
+    """Return the winner of each group."""
+    rank = np.argsort(ranking(pop))
     return groups[np.arange(len(groups)), np.argmin(rank[groups], axis=1)][:, None]
 
 
@@ -125,7 +120,7 @@ def algorithm_of(method: str, population: int, fraction: float, elite: int) -> A
         pop_size=population,
         sampling=IntegerRandomSampling(),
         crossover=UniformCrossover(prob=fraction),
-        mutation=Redraw(0.2),
+        mutation=Redraw(),
     )
 
 

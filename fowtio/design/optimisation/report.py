@@ -157,15 +157,11 @@ def _cards(result: OptimisationResult) -> list[Card]:
     for name, stage in result.stages.items():
         for objective in stage.stage.objectives:
             base = result.reference_values.get(objective)
-            rows = [stage.best] if stage.best is not None else stage.picks
-            values = stage.archive.value(objective, rows)
-            change = " to ".join(
-                dict.fromkeys(signed(percent(v, base)) for v in (values.min(), values.max()))
-            )
-            shown = " to ".join(
-                dict.fromkeys(number(float(v), "", None) for v in (values.min(), values.max()))
-            )
-            kind = "optimum" if stage.best is not None else f"{len(rows)} picks"
+            values = stage.archive.value(objective, stage.selected)
+            ends = values.min(), values.max()
+            change = " to ".join(dict.fromkeys(signed(percent(v, base)) for v in ends))
+            shown = " to ".join(dict.fromkeys(map(number, ends)))
+            kind = "optimum" if stage.best is not None else f"{len(values)} picks"
             out.append(
                 Card(
                     label=f"{label(objective, False)} ({name})",
@@ -177,7 +173,7 @@ def _cards(result: OptimisationResult) -> list[Card]:
     out.append(
         Card(
             label="Designs evaluated",
-            value=number(float(total), "", 0),
+            value=number(total, "", 0),
             note=(
                 f"in {sum(s.seconds for s in result.stages.values()):.0f} s, including designs"
                 " of earlier runs"
@@ -189,10 +185,7 @@ def _cards(result: OptimisationResult) -> list[Card]:
 
 def _data(result: OptimisationResult, findings: Findings) -> dict:
     """Return the reference and the stages as JSON data."""
-    names = {
-        *result.reference_values,
-        *(n for s in result.stages.values() for n in s.archive.names),
-    }
+
     return {
         "file": result.study.path,
         "title": result.study.title,
@@ -200,8 +193,7 @@ def _data(result: OptimisationResult, findings: Findings) -> dict:
         "reference": {
             **_dimensions(result, findings.reference.design),
             "values": _values(result.reference_values),
-            "cost_items": _items(findings.reference),
-            "cost_quantities": _quantities(findings.reference),
+            **_cost(findings.reference),
         },
         "stages": {n: _stage(result, findings, n) for n in result.stages},
         "assumptions": assumptions(result),
@@ -209,7 +201,7 @@ def _data(result: OptimisationResult, findings: Findings) -> dict:
             **_UNITS,
             **result.dimensions,
             "variable_value": "that of its variable",
-            "values": {n: _si_unit(n) for n in sorted(names)},
+            "values": {n: _si_unit(n) for n in sorted(result.quantities)},
         },
     }
 
@@ -233,30 +225,29 @@ def _dimensions(result: OptimisationResult, design: np.ndarray) -> dict[str, flo
     return dict(zip(result.dimensions, design, strict=True))
 
 
-def _items(shown: Shown) -> dict[str, float]:
-    return {i.name: i.cost for i in shown.analysed.account}
-
-
-def _quantities(shown: Shown) -> dict[str, dict]:
-    """Return how much of each cost item is bought."""
-    return {i.name: {"quantity": i.quantity, "unit": i.unit} for i in shown.analysed.account}
+def _cost(shown: Shown) -> dict[str, dict]:
+    """Return the cost of each item, and how much of it is bought."""
+    account = shown.analysed.account
+    return {
+        "cost_items": {i.name: i.cost for i in account},
+        "cost_quantities": {i.name: {"quantity": i.quantity, "unit": i.unit} for i in account},
+    }
 
 
 def _design(result: OptimisationResult, stage: StageResult, row: int) -> dict:
     a = stage.archive
-    values = _values({n: float(a.value(n, row)) for n in a.names})
+    values = _values(dict(zip(a.names, a.values[row], strict=True)))
     return {**_dimensions(result, a.designs[row]), "values": values}
 
 
 def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
     stage, shown = result.stages[name], findings.shown[name]
     s, a = stage.stage, stage.archive
-    pareto = [_design(result, stage, row) for row in stage.front]
+    pareto = {row: _design(result, stage, row) for row in stage.front}
     if s.relative_to in result.stages and pareto:
         relative = relative_values(s, a, stage.front, result.stages)
-        for design, values in zip(pareto, relative, strict=True):
+        for design, values in zip(pareto.values(), relative, strict=True):
             design["relative"] = dict(zip(s.objectives, values, strict=True))
-    at = {int(row): k for k, row in enumerate(stage.front)}
     best = None if stage.best is None else _design(result, stage, stage.best)
     moved = findings.sensitivities.get(name, ())
     return {
@@ -276,16 +267,15 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
         "failures": [
             {"reason": text, "designs": n} for text, n in failed_constraints(a, stage.constraints)
         ],
-        "pareto": pareto,
-        "picks": [pareto[at[int(row)]] for row in stage.picks],
+        "pareto": list(pareto.values()),
+        "picks": [pareto[row] for row in stage.picks],
         "sensitivity": [_sensitivity(s.objectives[0], m) for m in moved],
-        "cost_items": _items(shown),
-        "cost_quantities": _quantities(shown),
+        **_cost(shown),
     }
 
 
 def _constraint(constraint: Constraint, shown: Shown) -> dict:
-    name, value = constraint.quantity, shown.value(constraint.quantity)
+    name, value = constraint.quantity, shown.analysed.value(constraint.quantity)
     return {
         "quantity": name,
         "relation": constraint.relation,

@@ -62,6 +62,11 @@ class StageResult:
         """Dimensions (5) [m] of the best design."""
         return None if self.best is None else self.archive.designs[self.best]
 
+    @property
+    def selected(self) -> np.ndarray:
+        """The row of the best design, or else the picks."""
+        return self.picks if self.best is None else np.array([self.best])
+
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class OptimisationResult:
@@ -87,6 +92,11 @@ class OptimisationResult:
     def dimensions(self) -> dict[str, str]:
         """Units of the dimensions (d) of a design by name."""
         return {name: self.study.dimensions[name][1] for name in self.model.names}
+
+    @property
+    def quantities(self) -> set[str]:
+        """Names of the quantities of the reference and of all stages."""
+        return set(self.reference_values).union(*(s.archive.names for s in self.stages.values()))
 
 
 def designs_of(study: OptimisationStudy) -> DesignModel:
@@ -140,7 +150,9 @@ def optimise_study(
             for c in study.constraints
             if c.stage in ("all", stage.name)
         )
-        space = spaces.get(stage.space) or _reduced_space(done[stage.space.partition(":")[2]])
+        if (space := spaces.get(stage.space)) is None:
+            base = done[stage.space.partition(":")[2]]
+            space = base.space.reduced(base.archive.designs[base.selected])
         shown = [n.format(study.cost_case) for n in SHOWN]
         names = tuple(
             dict.fromkeys([*stage.objectives, *(c.quantity for c in constraints), *shown])
@@ -161,7 +173,7 @@ def optimise_study(
         with prefixed(f"stage {stage.name}"):
             _search(stage, archive, first)
             done[stage.name] = _result(
-                stage, space, constraints, archive, study, done, start, model.effort.changed
+                stage, constraints, archive, study, done, start, model.effort.changed
             )
     return OptimisationResult(
         study=study, model=model, reference=reference, reference_values=values, stages=done
@@ -215,10 +227,8 @@ def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
     sizes: dict[str, int] = {}
     done: list[str] = []
     for stage in study.stages:
-        _with_their_bases(study, [stage.name])
-        constraints = [c for c in study.constraints if c.stage in ("all", stage.name)]
-        for entry in constraints:
-            if entry.of not in (None, "reference", *done):
+        for entry in study.constraints:
+            if entry.stage in ("all", stage.name) and entry.of not in (None, "reference", *done):
                 raise ModelError(
                     f"{study.path}, line {entry.line}: {entry.quantity} of stage {entry.of} is not "
                     f"known in stage {stage.name}; the stage must come before"
@@ -229,15 +239,9 @@ def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
     return sizes
 
 
-def _result(
-    stage, space, constraints, archive: Archive, study, done, start, changed: int
-) -> StageResult:
+def _result(stage, constraints, archive: Archive, study, done, start, changed: int) -> StageResult:
     objective = stage.objectives[0]
-    members = (
-        np.unique(np.concatenate(archive.generations))
-        if archive.generations
-        else np.zeros(0, dtype=int)
-    )
+    members = np.unique(np.concatenate(archive.generations))
     if not archive.feasible[members].any():
         raise ModelError(
             f"stage {stage.name}: no design is feasible; of {len(archive.violation)}"
@@ -247,7 +251,7 @@ def _result(
             )
         )
     found = best = None
-    front, picks = np.zeros(0, dtype=int), np.zeros(0, dtype=int)
+    front = picks = np.zeros(0, dtype=int)
     if len(stage.objectives) == 1:
         found = best = archive.best(objective, members)
         if found is not None and study.polish and stage.method != "grid":
@@ -260,7 +264,7 @@ def _result(
         picks = _picks(stage, archive, front, done)
     return StageResult(
         stage=stage,
-        space=space,
+        space=archive.space,
         constraints=constraints,
         archive=archive,
         found=found,
@@ -284,24 +288,27 @@ def _picks(
         if inside.any():
             few = front[inside]
             return few[np.unique(np.round(np.linspace(0, len(few) - 1, MAX_PICKS)).astype(int))]
-    scaled = (values - values.min(axis=0)) / np.maximum(np.ptp(values, axis=0), 1e-12)
-    return front[np.argsort((scaled**2).sum(axis=1), kind="stable")[:5]]
+    return front[np.argsort(ideal_distance(values, values), kind="stable")[:5]]
+
+
+def ideal_distance(values: np.ndarray, front: np.ndarray) -> np.ndarray:
+    """Return squared distances (N) of objectives (N, k) from the ideal point of a scaled front."""
+    scaled = (values - front.min(axis=0)) / np.maximum(np.ptp(front, axis=0), 1e-12)
+    return (scaled**2).sum(axis=1)
 
 
 def relative_values(
     stage: Stage, archive: Archive, rows, done: dict[str, StageResult]
 ) -> np.ndarray:
-    """Return the objectives (N, k) of rows divided by `objective_bases`."""
-    values = np.stack([archive.value(n, rows) for n in stage.objectives], axis=1)
-    return values / objective_bases(stage, done)
+    """Return the objectives (N, k) of rows divided by those of the stage's base optimum.
 
-
-def objective_bases(stage: Stage, done: dict[str, StageResult]) -> np.ndarray:
-    """Return the objectives (k) of a stage's base optimum: 1 without one, NaN where missing."""
+    Without such an optimum they are not divided; they are NaN where it lacks the quantity.
+    """
+    values = archive.values_of(stage.objectives, rows)
     base = done.get(stage.relative_to or "")
     if base is None or base.best is None:
-        return np.ones(len(stage.objectives))
-    return np.array(
+        return values
+    return values / np.array(
         [
             base.archive.value(n, base.best) if n in base.archive.names else np.nan
             for n in stage.objectives
@@ -309,16 +316,11 @@ def objective_bases(stage: Stage, done: dict[str, StageResult]) -> np.ndarray:
     )
 
 
-def _reduced_space(base: StageResult) -> DesignSpace:
-    rows = base.picks if base.best is None else [base.best]
-    return base.space.reduced(base.archive.designs[rows])
-
-
 def _resolved(entry, study, values, done) -> Constraint:
     """Return a constraint with its limit as a number."""
     if entry.of is None:
-        return Constraint(quantity=entry.quantity, relation=entry.relation, limit=entry.factor)
-    if entry.of == "reference":
+        base = 1.0
+    elif entry.of == "reference":
         base = values[entry.quantity]
     else:
         result = done.get(entry.of)
@@ -350,22 +352,19 @@ def _reference_names(study: OptimisationStudy) -> list[str]:
 
 def _with_their_bases(study: OptimisationStudy, stages: Sequence[str] | None) -> set[str]:
     """Return the names of the stages wanted and of those that they build on."""
-    if stages is None:
-        return {s.name for s in study.stages}
     known = [s.name for s in study.stages]
+    if stages is None:
+        return set(known)
     for name in stages:
         if name not in known:
             raise ModelError(f"{study.path}: no stage {name!r}; there are {', '.join(known)}")
-    out, todo = set(), list(stages)
-    while todo:
-        name = todo.pop()
-        if name in out:
-            continue
-        out.add(name)
+    wanted = list(stages)
+    for name in wanted:  # the list grows by the bases
         stage = study.stage(name)
-        todo += [t for t in (stage.space.partition(":")[2], stage.relative_to) if t in known]
-        todo += [c.of for c in study.constraints if c.stage in ("all", name) and c.of in known]
-    return out
+        bases = [stage.space.partition(":")[2], stage.relative_to]
+        bases += [c.of for c in study.constraints if c.stage in ("all", name)]
+        wanted += [base for base in known if base in bases and base not in wanted]
+    return set(wanted)
 
 
 def stage_digest(stage: Stage, space: DesignSpace, constraints: Sequence[Constraint]) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import product
 
 import numpy as np
 
@@ -41,16 +42,12 @@ def search(
 
     def evaluate(indices):
         rows = archive.rows(indices)
-        return np.stack([archive.value(n, rows) for n in objectives], axis=1), archive.violation[
-            rows
-        ]
+        return archive.values_of(objectives, rows), archive.violation[rows]
 
     def closed(indices):
         members = archive.rows(indices)
         archive.close_generation(members)
-        log.info(
-            _progress_text(archive, len(archive.generations), generations, objectives, members)
-        )
+        log.info(_progress_text(archive, generations, objectives, members))
 
     evolve(
         algorithm_of(method, population, crossover, elite),
@@ -64,7 +61,7 @@ def search(
     )
 
 
-def _progress_text(archive: Archive, number: int, total: int, objectives, members) -> str:
+def _progress_text(archive: Archive, total: int, objectives, members) -> str:
     feasible = members[archive.feasible[members]]
     best = (
         ", ".join(f"{n} {archive.value(n, feasible).min():.4g}" for n in objectives)
@@ -72,7 +69,8 @@ def _progress_text(archive: Archive, number: int, total: int, objectives, member
         else "none feasible yet"
     )
     return (
-        f"generation {number} of {total}: {len(feasible)} of {len(members)} feasible, best {best}"
+        f"generation {len(archive.generations)} of {total}:"
+        f" {len(feasible)} of {len(members)} feasible, best {best}"
     )
 
 
@@ -90,17 +88,14 @@ def polish(archive: Archive, objective: str, row: int, changed: int = 2) -> int:
 
     Neighbours differ by one step in at most `changed` variables.
     """
-    space, here = archive.space, row
-    moves = _moves(len(space.variables), changed)
+    moves = _moves(len(archive.space.variables), changed)
     while True:
-        indices = archive.indices[here] + moves
-        indices = indices[np.all((indices >= 0) & (indices < space.counts), axis=1)]
-        best = archive.best(objective, archive.rows(indices))
-        if best is None or not archive.value(objective, best) < archive.value(objective, here):
+        best = archive.best(objective, _neighbours(archive, [row], moves))
+        if best is None or not archive.value(objective, best) < archive.value(objective, row):
             archive.save()
-            return here
-        here = best
-        log.info(f"local search: {objective} {archive.value(objective, here):.5g}")
+            return row
+        row = best
+        log.info(f"local search: {objective} {archive.value(objective, row):.5g}")
 
 
 def polish_front(archive: Archive, objectives: Sequence[str], rows, rounds: int = 6) -> np.ndarray:
@@ -108,36 +103,40 @@ def polish_front(archive: Archive, objectives: Sequence[str], rows, rounds: int 
 
     Neighbours differ by one step in one variable; at most so many rounds.
     """
-    space, front, tried = archive.space, pareto_front(archive, objectives, rows), set()
-    moves = np.concatenate(
-        [np.eye(len(space.variables), dtype=int), -np.eye(len(space.variables), dtype=int)]
-    )
+    front, tried = pareto_front(archive, objectives, rows), set()
+    forward = np.eye(len(archive.space.variables), dtype=int)
+    moves = np.concatenate([forward, -forward])
     for _ in range(rounds):
         new = [r for r in front.tolist() if r not in tried]
         if not new:
             break
         tried.update(new)
-        indices = (archive.indices[new][:, None] + moves).reshape(-1, len(space.variables))
-        indices = indices[np.all((indices >= 0) & (indices < space.counts), axis=1)]
-        front = pareto_front(archive, objectives, np.concatenate([front, archive.rows(indices)]))
+        front = pareto_front(
+            archive, objectives, np.append(front, _neighbours(archive, new, moves))
+        )
         log.info(f"front of {len(front)} designs after the neighbours of {len(tried)}")
     archive.save()
     return front
 
 
+def _neighbours(archive: Archive, rows: list[int], moves: np.ndarray) -> np.ndarray:
+    """Return the rows of the designs on the grid that moves (m, v) reach, evaluating new ones."""
+    indices = np.concatenate(archive.indices[rows, None] + moves)
+    return archive.rows(indices[np.all((indices >= 0) & (indices < archive.space.counts), axis=1)])
+
+
 def _moves(v: int, maximum: int) -> np.ndarray:
-    steps = np.stack(np.meshgrid(*[[-1, 0, 1]] * v, indexing="ij"), axis=-1).reshape(-1, v)
+    steps = np.array(list(product((-1, 0, 1), repeat=v)))
     changed = np.abs(steps).sum(axis=1)
     return steps[(changed > 0) & (changed <= maximum)]
 
 
-def pareto_front(archive: Archive, objectives: Sequence[str], rows=None) -> np.ndarray:
+def pareto_front(archive: Archive, objectives: Sequence[str], rows) -> np.ndarray:
     """Return the rows of the feasible non-dominated designs, sorted by the first objective."""
-    rows = np.arange(len(archive.violation)) if rows is None else np.unique(rows)
+    rows = np.unique(rows)
     rows = rows[archive.feasible[rows]]
-    values = np.stack([archive.value(n, rows) for n in objectives], axis=1)
-    better = np.all(values[:, None] <= values[None], axis=2) & np.any(
-        values[:, None] < values[None], axis=2
-    )
+    values = archive.values_of(objectives, rows)
+    at_most = np.all(values[:, None] <= values, axis=2)
+    better = at_most & ~at_most.T
     front = rows[~better.any(axis=0)]
     return front[np.argsort(archive.value(objectives[0], front), kind="stable")]

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import partial
 
 import numpy as np
 
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.evaluate import evaluate
-from fowtio.design.optimisation.run import OptimisationResult, StageResult
+from fowtio.design.optimisation.run import OptimisationResult, StageResult, ideal_distance
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.progress import log
 from model.sizing.quantities import Constraint, Evaluation
@@ -25,14 +26,11 @@ class Shown:
 
     Attributes
     ----------
-    stage : str
-        Empty for the reference.
     site_loads : FatigueStudy or None
         See `DesignModel.site_loads`.
     """
 
     label: str
-    stage: str
     analysed: Design
     site_loads: FatigueStudy | None
 
@@ -40,10 +38,6 @@ class Shown:
     def design(self) -> np.ndarray:
         """Dimensions (d,)."""
         return np.array(list(self.analysed.dimensions.values()))
-
-    def value(self, name: str) -> float:
-        """Return a quantity in the unit of the reports."""
-        return self.analysed.value(name)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -111,11 +105,11 @@ class Findings:
 def findings_of(result: OptimisationResult) -> Findings:
     """Return what a report needs beside the result of an optimisation."""
 
-    def show(label: str, stage: str, design: Design) -> Shown:
+    def show(label: str, design: Design) -> Shown:
         loads = result.model.site_loads(design)
-        return Shown(label=label, stage=stage, analysed=design, site_loads=loads)
+        return Shown(label=label, analysed=design, site_loads=loads)
 
-    reference = show("Reference", "", result.reference)
+    reference = show("Reference", result.reference)
     shown, moved = {}, {}
     for name, stage in result.stages.items():
         design = stage.archive.designs[shown_row(stage)]
@@ -124,7 +118,7 @@ def findings_of(result: OptimisationResult) -> Findings:
             if stage.best is not None
             else f"{name}, pick {1 + list(stage.picks).index(shown_row(stage))}"
         )
-        shown[name] = show(label, name, result.model.design(design))
+        shown[name] = show(label, result.model.design(design))
         if stage.best is not None:
             log.info(f"varying each variable about the optimum of stage {name}")
             moved[name] = sensitivities(result, name)
@@ -135,12 +129,8 @@ def shown_row(stage: StageResult) -> int:
     """Return the row of a stage's optimum, or of the selected design nearest to the ideal point."""
     if stage.best is not None:
         return stage.best
-    front, picks = (
-        np.stack([stage.archive.value(n, rows) for n in stage.stage.objectives], axis=1)
-        for rows in (stage.front, stage.picks)
-    )
-    scaled = (picks - front.min(axis=0)) / np.maximum(np.ptp(front, axis=0), 1e-12)
-    return int(stage.picks[np.argmin((scaled**2).sum(axis=1))])
+    values = partial(stage.archive.values_of, stage.stage.objectives)
+    return int(stage.picks[ideal_distance(values(stage.picks), values(stage.front)).argmin()])
 
 
 def widest_space(result: OptimisationResult, name: str) -> DesignSpace:
@@ -160,9 +150,7 @@ def broken(
     )
 
 
-def sensitivities(
-    result: OptimisationResult, name: str, steps: int | None = None
-) -> tuple[Sensitivity, ...]:
+def sensitivities(result: OptimisationResult, name: str) -> tuple[Sensitivity, ...]:
     """Vary each variable of a stage alone, by some grid steps to either side of the optimum.
 
     Others keep their values; a dimension relative to the one that moves keeps its own difference to
@@ -170,16 +158,18 @@ def sensitivities(
     evaluated and marked.
     """
     stage, space = result.stages[name], widest_space(result, name)
-    steps = steps or result.model.effort.steps
+    steps = result.model.effort.steps
     objective, centre = stage.stage.objectives[0], space.indices(stage.optimum)[0]
     names = tuple(dict.fromkeys([objective, *(c.quantity for c in stage.constraints)]))
-    moves = [
-        np.array([s for s in range(-steps, steps + 1) if 0 <= centre[k] + s < v.count])
-        for k, v in enumerate(space.variables)
-    ]
-    indices = np.concatenate(
-        [centre + np.outer(m, np.eye(len(centre), dtype=int)[k]) for k, m in enumerate(moves)]
+    variables, moves = np.transpose(
+        [
+            (k, step)
+            for k, variable in enumerate(space.variables)
+            for step in range(-steps, steps + 1)
+            if 0 <= centre[k] + step < variable.count
+        ]
     )
+    indices = centre + moves[:, None] * np.eye(len(centre), dtype=int)[variables]
     designs = space.designs(indices)
     if result.model.effort.keeps_sensitivity and space is stage.space:
         found = stage.archive.evaluation(stage.archive.rows(indices))
@@ -189,10 +179,9 @@ def sensitivities(
         np.isclose(stage.space.designs(stage.space.indices(designs)), designs, equal_nan=True),
         axis=1,
     )
-    out, start = [], 0
-    for k, (variable, move) in enumerate(zip(space.variables, moves, strict=True)):
-        rows = np.arange(start, start + len(move))
-        start += len(move)
+    out = []
+    for k, variable in enumerate(space.variables):
+        rows = np.flatnonzero(variables == k)
         why = tuple(
             broken(stage.constraints, found, r) + (() if inside[r] else (OUTSIDE,))
             for r in rows.tolist()
@@ -200,12 +189,12 @@ def sensitivities(
         out.append(
             Sensitivity(
                 variable=variable,
-                step=move,
+                step=moves[rows],
                 value=variable.lower + variable.spacing * indices[rows, k],
                 designs=designs[rows],
-                names=names,
+                names=found.names,
                 broken=why,
-                values=found.values[rows][:, [found.names.index(n) for n in names]],
+                values=found.values[rows],
             )
         )
     return tuple(out)
@@ -213,12 +202,11 @@ def sensitivities(
 
 def binding(stage: StageResult, moved: Sequence[Sensitivity]) -> tuple[Constraint, ...]:
     """Return the active constraints: within 2 % of their limit, or violated by a neighbour."""
-    out = []
-    for c in stage.constraints:
+
+    def binds(c: Constraint) -> bool:
         values = np.concatenate([s.of(c.quantity) for s in moved])
         at = stage.archive.value(c.quantity, stage.best)
-        if abs(at - c.limit) <= NEAR * abs(c.limit) or np.any(
-            c.excess(values[np.isfinite(values)]) > 0
-        ):
-            out.append(c)
-    return tuple(out)
+        is_near = abs(at - c.limit) <= NEAR * abs(c.limit)
+        return bool(is_near or np.any(c.excess(values[np.isfinite(values)]) > 0))
+
+    return tuple(filter(binds, stage.constraints))

@@ -69,10 +69,7 @@ def assumptions(result: OptimisationResult) -> list[str]:
 def _of_parametric(result: OptimisationResult) -> list[str]:
     """Return the assumptions of parametric hulls."""
     study = result.study
-    names = {
-        *result.reference_values,
-        *(n for s in result.stages.values() for n in s.archive.names),
-    }
+    names = result.quantities
     out = []
 
     if any(case.wind_speed and case.turbulence for case in study.cases):

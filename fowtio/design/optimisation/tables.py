@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
-from functools import partial
-from typing import Any
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
 import numpy as np
 
-from fowtio.design.optimisation.archive import failed_constraints
+from fowtio.design.optimisation.archive import constraint_text, failed_constraints
 from fowtio.design.optimisation.run import SHOWN, OptimisationResult, StageResult, relative_values
 from fowtio.design.optimisation.sensitivity import Findings, shown_row
-from fowtio.lifetime.fatigue.verdicts import fatigue_life
-from fowtio.report.table import ROW, Table, columns, number, table_of
+from fowtio.lifetime.fatigue.members import fatigue_life
+from fowtio.report.table import ROW, Table, columns, number, table_of, table_of_columns
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.sizing.quantities import QUANTITIES, split_name
-from model.sizing.space import DIMENSIONS
 
 DIMENSION_LABELS = {
     "diameter": "Column diameter",
@@ -24,7 +21,6 @@ DIMENSION_LABELS = {
     "anchor_radius": "Anchor radius",
     "line_length": "Line length",
 }
-PARAMETRIC = dict.fromkeys(DIMENSIONS, "m")
 _LABELS = {
     "tower_moment": "Tower-base moment, μ + σ",
     "tower_moment_mean": "Tower-base moment, μ",
@@ -61,7 +57,7 @@ _DESIGN_LOADS = (  # text, channel, what of DesignLoads, unit, factor from SI
 _UNITS = {"MEUR": "M€", "m2": "m²", "m/s2": "m/s²", "-": ""}
 _SIGNS = {"<=": "≤", ">=": "≥"}
 _FORMATS = {"M€": "M€:.3f", "MN m": "MN m:.2f"}
-Cells = dict[str, Callable[[Any], Any]]
+Cells = dict[str, Iterable]
 
 
 def label(name: str, case: bool = True) -> str:
@@ -81,15 +77,14 @@ def said(name: str) -> str:
     return lowered(label(name))
 
 
-def labels(names: Sequence[str]) -> dict[str, str]:
-    """Return the names of quantities for reports, without the load case when all have the same."""
-    several = len({split_name(n)[1] for n in names} - {""}) > 1
-    return {n: label(n, several) for n in names}
+def _load_cases(names: Sequence[str]) -> set[str]:
+    """Return the load cases that quantities name."""
+    return {split_name(n)[1] for n in names} - {""}
 
 
 def case_note(names: Sequence[str]) -> str:
     """Return which load case quantities are of, when it is one and their labels do not say it."""
-    cases = {split_name(n)[1] for n in names} - {""}
+    cases = _load_cases(names)
     return (
         f"Quantities of a sea and wind are those of load case {cases.pop()}."
         if len(cases) == 1
@@ -128,22 +123,16 @@ def dimension_label(name: str) -> str:
     return DIMENSION_LABELS.get(name) or name.split(".")[-1].replace("_", " ").capitalize()
 
 
-def dimension_cells(
-    design: Callable[[Any], np.ndarray], dimensions: Mapping[str, str] = PARAMETRIC
-) -> Cells:
-    """Return the columns of the dimensions (d) of what a row describes; their units by name."""
-    return {
-        f"{dimension_label(name)} [{unit}:.2f]": partial(lambda k, item: float(design(item)[k]), k)
-        for k, (name, unit) in enumerate(dimensions.items())
-    }
+def dimension_cells(designs: np.ndarray, dimensions: Mapping[str, str]) -> Cells:
+    """Return the columns of the dimensions (N, d) of designs, given their units by name."""
+    headings = (f"{dimension_label(name)} [{unit}:.2f]" for name, unit in dimensions.items())
+    return dict(zip(headings, designs.T, strict=True))
 
 
-def quantity_cells(names: Sequence[str], value: Callable[[Any, str], float | None]) -> Cells:
-    """Return the columns of quantities of what a row describes."""
-    return {
-        f"{text} [{_FORMATS.get(unit(n), unit(n))}]": partial(lambda n, item: value(item, n), n)
-        for n, text in labels(names).items()
-    }
+def quantity_cells(names: Sequence[str], values: Callable[[str], Iterable]) -> Cells:
+    """Return the columns of quantities, without the load case when all have the same."""
+    several = len(_load_cases(names)) > 1
+    return {f"{label(n, several)} [{_FORMATS.get(unit(n), unit(n))}]": values(n) for n in names}
 
 
 def optima_table(result: OptimisationResult, findings: Findings) -> Table:
@@ -151,16 +140,20 @@ def optima_table(result: OptimisationResult, findings: Findings) -> Table:
     objectives = [n for s in result.stages.values() for n in s.stage.objectives]
     shown = [n.format(result.study.cost_case) for n in SHOWN]
     names = list(dict.fromkeys([*objectives, *shown]))
-    cells = {
-        "Design": lambda d: d.label,
-        **dimension_cells(lambda d: d.design, result.dimensions),
-        "Line length ratio [:.3f]": lambda d: d.value("line_slack"),
-        **quantity_cells(names, lambda d, n: d.value(n)),
+
+    def values(name: str) -> list[float]:
+        return [d.analysed.value(name) for d in findings.designs]
+
+    cells: Cells = {
+        "Design": [d.label for d in findings.designs],
+        **dimension_cells(np.array([d.design for d in findings.designs]), result.dimensions),
+        "Line length ratio [:.3f]": values("line_slack"),
+        **quantity_cells(names, values),
     }
     several = ", ".join(n for n, s in result.stages.items() if s.best is None)
     note = f"Stage {several} has one selected design for each objective. " if several else ""
     title = "Optima and reference design"
-    return table_of("optima", title, findings.designs, cells, note + case_note(names))
+    return table_of_columns("optima", title, cells, note + case_note(names))
 
 
 def front_table(result: OptimisationResult, name: str, *, picked: bool) -> Table:
@@ -174,40 +167,38 @@ def front_table(result: OptimisationResult, name: str, *, picked: bool) -> Table
     base = of.relative_to if of.relative_to in result.stages else None
     relative = relative_values(of, a, rows, result.stages)
     ratios = [f"f{k + 1}" for k in range(len(names) if base else 0)]
-    cells = {
-        "Design [:.0f]": lambda k: float(k + 1),
-        **dimension_cells(lambda k: a.designs[rows[k]], result.dimensions),
-        **{f"{f} [:.3f]": lambda k, j=j: float(relative[k, j]) for j, f in enumerate(ratios)},
-        **quantity_cells(a.names, lambda k, n: float(a.value(n, rows[k]))),
+    cells: Cells = {
+        "Design [:.0f]": np.arange(len(rows)) + 1.0,
+        **dimension_cells(a.designs[rows], result.dimensions),
+        **{f"{f} [:.3f]": relative[:, j] for j, f in enumerate(ratios)},
+        **quantity_cells(a.names, lambda n: a.value(n, rows)),
     }
     what = "; ".join(
         f"{f}: {said(n)} over that of the optimum of stage {base}"
         for f, n in zip(ratios, names, strict=False)
     )
     kind, title = ("picks", "picked designs") if picked else ("front", "Pareto front")
-    note = ". ".join(t for t in (what, case_note(a.names).rstrip(".")) if t)
+    note = ". ".join(filter(None, (what, case_note(a.names).rstrip("."))))
     title = f"Stage {name}: {title}"
-    return table_of(f"{kind}_{name}", title, range(len(rows)), cells, note and f"{note}.")
+    return table_of_columns(f"{kind}_{name}", title, cells, note and f"{note}.")
 
 
 def constraint_table(result: OptimisationResult, findings: Findings, name: str) -> Table:
     """Return the constraints of a stage with the value of its design and the margin."""
-    stage = result.stages[name]
-    row = shown_row(stage)
+    stage, shown = result.stages[name], findings.shown[name]
+    rows = []
+    for c in stage.constraints:
+        value = stage.archive.value(c.quantity, shown_row(stage))
+        limit = _SIGNS[c.relation], unit(c.quantity), c.limit
+        rows.append((label(c.quantity), *limit, value, margin(c, float(value))))
 
-    def value(c) -> float:
-        return float(stage.archive.value(c.quantity, row))
-
-    cells = {
-        "Constraint": lambda c: label(c.quantity),
-        "Bound": lambda c: _SIGNS[c.relation],
-        "Unit": lambda c: unit(c.quantity),
-        f"Limit [{ROW}]": lambda c: float(c.limit),
-        f"{findings.shown[name].label} [{ROW}]": value,
-        "Margin [%:.1f]": lambda c: margin(c, value(c)),
-    }
+    heads = columns(
+        f"Constraint | Bound | Unit | Limit [{ROW}] | {shown.label} [{ROW}] | Margin [%:.1f]"
+    )
     title, note = f"Stage {name}: constraints", "Margin in per cent of the limit."
-    return table_of(f"constraints_{name}", title, stage.constraints, cells, note)
+    return Table(
+        name=f"constraints_{name}", title=title, columns=heads, rows=tuple(rows), note=note
+    )
 
 
 def margin(constraint, value: float) -> float:
@@ -219,21 +210,16 @@ def margin(constraint, value: float) -> float:
 def failure_table(stage: StageResult) -> Table:
     """Return for what reason designs of a stage failed."""
     total, name = len(stage.archive.violation), stage.stage.name
-    words = {
-        f"{c.quantity} {c.relation} {c.limit:.4g}": f"breaks {bound(c)}" for c in stage.constraints
-    }
+    words = {constraint_text(c): f"breaks {bound(c)}" for c in stage.constraints}
     outcomes = [
         ("feasible", int(stage.archive.feasible.sum())),
         *failed_constraints(stage.archive, stage.constraints),
     ]
-    cells = {
-        "Outcome": lambda o: words.get(o[0], o[0]),
-        "Designs [:.0f]": lambda o: float(o[1]),
-        "Fraction [%:.1f]": lambda o: 100 * o[1] / total,
-    }
+    rows = tuple((words.get(text, text), float(n), 100 * n / total) for text, n in outcomes)
+    heads = columns("Outcome | Designs [:.0f] | Fraction [%:.1f]")
     note = "A design counts under its first violation, in the order in which they are checked."
     title = f"Stage {name}: {total} designs evaluated"
-    return table_of(f"failures_{name}", title, outcomes, cells, note)
+    return Table(name=f"failures_{name}", title=title, columns=heads, rows=rows, note=note)
 
 
 def load_case_table(result: OptimisationResult, findings: Findings) -> Table | None:
@@ -275,7 +261,7 @@ def search_table(result: OptimisationResult) -> Table:
 
     cells = {
         "Stage": lambda s: s.stage.name,
-        "Objectives": lambda s: "; ".join(label(n) for n in s.stage.objectives),
+        "Objectives": lambda s: "; ".join(map(label, s.stage.objectives)),
         "Method": lambda s: s.stage.method,
         "Space [:.0f]": lambda s: float(s.space.size),
         "Evaluated [:.0f]": lambda s: float(len(s.archive.violation)),
@@ -316,10 +302,10 @@ def cost_table(findings: Findings) -> Table:
     """Return the account of every design, item by item."""
     accounts = {d.label: d.analysed.account for d in findings.designs}
     rows = [
-        (items[0].name, "M€", *(float(i.cost) * 1e-6 for i in items))
+        (items[0].name, "M€", *(i.cost * 1e-6 for i in items))
         for items in zip(*accounts.values(), strict=True)
     ]
-    rows.append(("Sum", "M€", *(sum(column) for column in list(zip(*rows, strict=True))[2:])))
+    rows.append(("Sum", "M€", *(sum(i.cost * 1e-6 for i in items) for items in accounts.values())))
     heads = columns("Item | Unit", *(f"{name} [{ROW}:.3f]" for name in accounts))
     return Table(name="cost", title="Cost by item", columns=heads, rows=tuple(rows))
 

@@ -166,22 +166,24 @@ def _block(d: Description, index: int, states: list[int]) -> list[int]:
     return states[first : first + (1 if index < real else 2)]
 
 
+def _along_axes(*kinds: str) -> list[str]:
+    """Names of the components of vectors."""
+    return [kind + axis for kind in kinds for axis in "XYZ"]
+
+
 def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
     """Indices where another model connects: name, description, and variables by their role there.
 
     The roles are the same everywhere, so that two models connect by them.
     """
     known = {v.name for v in d.variables if v.causality in ("input", "output")}
-    axes = "XYZ"
-    forces = [f"{kind}{axis}" for kind in ("Force", "Moment") for axis in axes]
+    forces = _along_axes("Force", "Moment")
     motions = ("Surge", "Sway", "Heave", "Roll", "Pitch", "Yaw")
-    roles = [f"{kind}{axis}" for kind in ("Position", "Rotation") for axis in axes]
-    rates = [f"{kind}{axis}" for kind in ("Velocity", "RotationRate") for axis in axes]
+    roles, rates = _along_axes("Position", "Rotation"), _along_axes("Velocity", "RotationRate")
     platform = {f: f"Platform.External{f}" for f in forces}
     platform |= {r: f"Platform.{m}" for r, m in zip(roles, motions, strict=True)}
     platform |= {r: f"Platform.{m}Velocity" for r, m in zip(rates, motions, strict=True)}
-    top = {f: f"Tower.Top{f}" for f in forces}
-    top |= {f"Velocity{a}": f"Tower.TopVelocity{a}" for a in axes}
+    top = {role: f"Tower.Top{role}" for role in _along_axes("Force", "Moment", "Velocity")}
     controller = (
         "Rotor.BladePitch",
         "Generator.Torque",
@@ -199,8 +201,8 @@ def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
         ("Controller", "turbine controller", {n.replace(".", ""): n for n in controller}),
     ]
     for name in dict.fromkeys(n.split(".")[1] for n in sorted(known) if n.startswith("Point.")):
-        kinds = ("Force", "Position", "Velocity", "Acceleration")
-        members = {f"{k}{a}": f"Point.{name}.{k}{a}" for k in kinds for a in axes}
+        roles = _along_axes("Force", "Position", "Velocity", "Acceleration")
+        members = {role: f"Point.{name}.{role}" for role in roles}
         groups.append((name, f"point {name}", members))
     out = []
     for name, text, members in groups:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, field, fields, is_dataclass, replace
+from dataclasses import dataclass, fields, is_dataclass, replace
 from functools import cached_property
 
 import numpy as np
@@ -145,15 +145,15 @@ class Description:
     wind_speed: tuple[float, ...]
     own: int
     inside: FmuTables
-    reach: np.ndarray | None = None
-    extra_states: tuple[str, ...] = ()
-    input_column: tuple[int, ...] = ()
-    column_start: tuple[float, ...] = ()
-    model_exchange: bool = True
-    step: float = LARGEST_PART
-    part: float = LARGEST_PART
-    time_shift: float = 0.0
-    notes: dict = field(default_factory=dict)
+    reach: np.ndarray | None
+    extra_states: tuple[str, ...]
+    input_column: tuple[int, ...]
+    column_start: tuple[float, ...]
+    model_exchange: bool
+    step: float
+    part: float
+    time_shift: float
+    notes: dict
 
     def of_kind(self, kind: str) -> tuple[FmuVariable, ...]:
         """Return the variables of one kind, in order."""

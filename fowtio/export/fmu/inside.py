@@ -40,7 +40,7 @@ from model.dynamics.dofs import reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
-from model.frequencies import band_edges
+from model.frequencies import band_edges, midpoints
 from model.hydro.coefficients import HydroCoefficients, headings_cover
 from model.hydro.drag.drift_damping import damped
 from model.hydro.drag.linearisation import linear_drag_model
@@ -305,7 +305,7 @@ def _turbulence(
     lines = np.r_[np.geomspace(1, top, WIND_BANDS), np.outer(sharp, _AROUND_SHARP).ravel()]
     lines = np.unique(np.round(np.clip(lines, 1, top)))
     grid = np.r_[omega[0], 2 * np.pi * lines[1:] / REPEAT_PERIOD]
-    edges = np.r_[0.0, np.floor((lines[1:] + lines[:-1]) / 2), lines[-1]] + 0.5
+    edges = np.r_[0.0, np.floor(midpoints(lines)), lines[-1]] + 0.5
     density = np.diff(band_edges(grid)) / np.diff(edges / REPEAT_PERIOD)
     factors, scales = [], []
     for each, reduction in zip(solved, reductions, strict=True):

@@ -22,9 +22,10 @@ from fowtio.export.state_space.fit import (
     SolvedCase,
     check_headings,
     fitting_settings,
-    separation,
+    heading_columns,
     solved_case,
 )
+from fowtio.export.state_space.loops import operates
 from fowtio.results.checks import assembly_alerts, require_stable
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
@@ -144,8 +145,7 @@ def linearise(
     if len(cases) > 1:
         solved[own] = replace(solved[own], waves=with_exciting_drag(solved[own].waves))
     growth = [_drag_growth(each, solved[own]) for each in solved]
-    indices = separation(headings, solved[own].waves.heading).argmin(axis=1).tolist()
-    columns = {f"elevation_{k + 1}" if k else "elevation": index for k, index in enumerate(indices)}
+    columns = heading_columns("elevation", headings, solved[own].waves.heading)
     reductions = _reductions(solved, own, columns, growth, elevations="elevation" in groups)
     solved[own] = replace(solved[own], waves=reductions[own].waves)
     point = solved[own].result.point
@@ -178,13 +178,9 @@ def linearise(
     )
 
 
-def _operates(case: LoadCase) -> bool:
-    return case.wind_speed > 0 and case.parked is None
-
-
 def _default_case(cases: Sequence[LoadCase]) -> LoadCase:
     """Return the first load case in operation, or else in wind, or else the first."""
-    return max(cases, key=lambda case: (_operates(case), case.wind_speed > 0))
+    return max(cases, key=lambda case: (operates(case), case.wind_speed > 0))
 
 
 def _groups(
@@ -217,7 +213,7 @@ def _cases(
     speeds: Sequence[float] | None,
 ) -> list[LoadCase]:
     """Return the load case at each wind speed, with the study's turbulence at that speed."""
-    varies = _operates(own) and ("wind" in groups or "turbulence" in groups)
+    varies = operates(own) and ("wind" in groups or "turbulence" in groups)
     if speeds and not varies:
         raise ModelError(
             "wind speeds need a load case in operation and the inputs wind or turbulence; the load "
@@ -225,7 +221,7 @@ def _cases(
         )
     if not all(0 < speed < np.inf for speed in speeds or ()):
         raise ModelError(f"the wind speeds are {speeds}; expected positive numbers in m/s")
-    known = {c.wind_speed: c.turbulence for c in reversed(assembly.cases) if _operates(c)}
+    known = {c.wind_speed: c.turbulence for c in reversed(assembly.cases) if operates(c)}
     speeds = [*known, *assembly.model.wind_speeds] if speeds is None else speeds
     cases = [own]
     for speed in speeds if varies else ():

@@ -81,6 +81,11 @@ _FORCES = {
 }
 _INITIAL = {"fa1": "FA1", "fa2": "FA2", "ss1": "SS1", "ss2": "SS2"}
 _INPUTS = {
+    "elevation": ("Wave.Elevation", "wave elevation at the origin, advanced by Wave.TimeShift"),
+    "live_elevation": (
+        "Wave.LiveElevation",
+        "present wave elevation at the origin; the force is estimated from its history",
+    ),
     "blade_pitch": ("Rotor.BladePitch", "collective blade pitch"),
     "generator_torque": ("Generator.Torque", "torque on the generator's shaft"),
     "command_mode": ("Generator.CommandMode", "0: controller, 1: torque command, 2: power command"),
@@ -116,11 +121,7 @@ def si_unit(unit: str) -> str:
 
 def input_name(name: str) -> tuple[str, str]:
     """Name and description of an input of the system in the FMU."""
-    if name == "elevation":
-        return "Wave.Elevation", "wave elevation at the origin, advanced by Wave.TimeShift"
-    if name == "live_elevation":
-        text = "present wave elevation at the origin; the force is estimated from its history"
-        return "Wave.LiveElevation", text
+
     if name.startswith("elevation_"):
         text = "wave elevation of another heading, advanced by Wave.TimeShift"
         return f"Wave.Elevation{name.removeprefix('elevation_')}", text

@@ -11,7 +11,6 @@ from fowtio.report.document import Document, Rows
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns
 from model.loads.statistics import Statistics
-from model.state_space.radiation.fit import RadiationFit
 
 
 def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Document:
@@ -91,7 +90,11 @@ def _export_rows(exported: Exported) -> Iterator[tuple[str, str]]:
     )
     blocks = zip(radiation.blocks, radiation.orders, strict=True)
     yield "radiation", "; ".join(f"{' and '.join(b)}: {order} poles" for b, order in blocks)
-    yield "radiation fit", _radiation_fit(linearised.reduction.radiation)
+    yield (
+        "radiation fit",
+        f"largest error {100 * radiation.largest_error:.2f} % of a pair's peak; "
+        f"minimum damping {radiation.min_damping[1]:.1e} of the peak",
+    )
     if excitation is not None:
         yield (
             "excitation fit",
@@ -103,13 +106,6 @@ def _export_rows(exported: Exported) -> Iterator[tuple[str, str]]:
             "live elevation",
             f"without a lead time, the error of the motions is {100 * live.worst:.0f} % of their σ",
         )
-
-
-def _radiation_fit(radiation: RadiationFit) -> str:
-    return (
-        f"largest error {100 * radiation.largest_error:.2f} % of a pair's peak; "
-        f"minimum damping {radiation.min_damping[1]:.1e} of the peak"
-    )
 
 
 def _short(names: Sequence[str]) -> str:

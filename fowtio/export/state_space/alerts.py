@@ -69,7 +69,7 @@ def stability_alerts(*matrices: np.ndarray) -> Iterator[Alert]:
 def input_alerts(model: LinearModel, result: LoadCaseResult) -> Iterator[Alert]:
     """Yield a note on the controls that an operating turbine lacks."""
     missing = " or ".join(name for name in CONTROLS if name not in model.inputs)
-    if missing and operates(result):
+    if missing and operates(result.case):
         yield Alert(
             severity=INFO,
             code="state_space_omission",

@@ -10,6 +10,7 @@ import numpy as np
 
 from model.blocks import Signals
 from model.describe import brief_repr
+from model.frequencies import in_band
 from model.state_space.sensitivity import SMALL, excited
 
 if TYPE_CHECKING:
@@ -25,7 +26,7 @@ def undamped_frequencies(a: np.ndarray, band: np.ndarray) -> np.ndarray:
     """Return the natural frequencies [rad/s] of a state matrix in a band that are `UNDAMPED`."""
     poles = np.linalg.eigvals(a)
     omega = np.sort(poles.imag[np.abs(poles.real) < UNDAMPED * poles.imag])
-    return omega[(omega >= band[0]) & (omega <= band[1])]
+    return omega[in_band(omega, band)]
 
 
 def beside_resonances(omega: np.ndarray, undamped: np.ndarray) -> np.ndarray:

@@ -91,6 +91,12 @@ def separation(first: ArrayLike, second: ArrayLike) -> np.ndarray:
     return np.abs(np.angle(np.exp(1j * np.subtract.outer(first, second))))
 
 
+def heading_columns(name: str, headings: Sequence[float], known: np.ndarray) -> dict[str, int]:
+    """Return the indices of headings [rad] among known ones, by input: name, name_2 and so on."""
+    columns = separation(headings, known).argmin(axis=1).tolist()
+    return {f"{name}_{k + 1}" if k else name: column for k, column in enumerate(columns)}
+
+
 def response_to(
     result: LoadCaseResult, headings: Sequence[float]
 ) -> tuple[Response, dict[str, int]]:
@@ -103,5 +109,4 @@ def response_to(
         response = point_response(
             result.model, result.point, wide, result.solver_settings, result.rotor
         )
-    columns = separation(headings, response.excitation.heading).argmin(axis=1).tolist()
-    return response, {f"wave_{k + 1}" if k else "wave": column for k, column in enumerate(columns)}
+    return response, heading_columns("wave", headings, response.excitation.heading)

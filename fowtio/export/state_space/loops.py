@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 
 import numpy as np
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import LoadCaseResult
 from model.blocks import Block, Signals
 from model.dynamics.dofs import reindex
@@ -52,9 +53,9 @@ def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) ->
     """Return the rotor of a load case, whose reduction is that of the closed loop."""
     point, equations = result.point, reduction.equations
     if point.controlled is None:
-        if has_control_forces(result):
+        if operates(result.case) and point.turbine.controls is not None:
             return _with_pitch_input(result, equations)
-        text = "constant rotor speed and blade pitch" if operates(result) else "parked rotor"
+        text = "constant rotor speed and blade pitch" if operates(result.case) else "parked rotor"
         return Loop(equations=equations, description=text)
     if rotor := reduction.rotor:
         text = "closed loop, best linear approximation in the turbulence"
@@ -71,14 +72,9 @@ def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) ->
     )
 
 
-def operates(result: LoadCaseResult) -> bool:
+def operates(case: LoadCase) -> bool:
     """Return whether the rotor is neither parked nor in calm air."""
-    return result.case.wind_speed > 0 and result.case.parked is None
-
-
-def has_control_forces(result: LoadCaseResult) -> bool:
-    """Return whether the matrices of an operating turbine come with a `PitchInput`."""
-    return operates(result) and result.point.turbine.controls is not None
+    return case.wind_speed > 0 and case.parked is None
 
 
 def _with_pitch_input(result: LoadCaseResult, equations: LinearEquations) -> Loop:

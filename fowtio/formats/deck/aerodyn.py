@@ -110,9 +110,8 @@ def _blade(source: InputFile, hub: float) -> BladeSections:
     section = blade.integers("BlAFID") - 1
     names = source.files("AFNames", "NumAFfiles")
     if section.min() < 0 or section.max() >= len(names):
-        raise FormatError(
-            blade.path,
-            blade.numbers_of_lines[0],
+        raise blade.error(
+            0,
             expected=f"BlAFID from 1 to {len(names)}, the number of airfoil files",
             found=f"{section.min() + 1} to {section.max() + 1}",
         )

@@ -11,6 +11,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.input import InputFile, is_comment, read_input, tokens
 from fowtio.formats.text import number
+from model.frequencies import midpoints
 from model.turbine.aero.unsteady import (
     HGM,
     HGM_VORTEX,
@@ -40,8 +41,8 @@ def polar_table(path: Path, columns: tuple[int, ...]) -> np.ndarray:
     """Return angle [rad], lift and drag coefficient (3, a) of the first table of a file."""
     source = read_input(path)
     count, first = int(source.positive("NumAlf")), source.line("NumAlf")
-    lines = [(k, t) for k, t in enumerate(source.lines[first:], first + 1) if t.strip()]
-    lines = [(k, text) for k, text in lines if not is_comment(text)]
+    below = enumerate(source.lines[first:], first + 1)
+    lines = [(k, text) for k, text in below if text.strip() and not is_comment(text)]
     if len(lines) < count:
         raise FormatError(path, first, f"{count} rows in the polar", f"{len(lines)} rows")
     rows = []
@@ -50,9 +51,7 @@ def polar_table(path: Path, columns: tuple[int, ...]) -> np.ndarray:
             cells = tokens(text)
             rows.append([number(cells[k]) for k in columns])
         except (ValueError, IndexError):
-            rows.append([])
-        if len(rows[-1]) < 3:
-            raise FormatError(path, line, expected="angle, lift and drag", found=text)
+            raise FormatError(path, line, expected="angle, lift and drag", found=text) from None
     angle, lift, drag = np.array(rows).T
     return np.stack([np.radians(angle), lift, drag])
 
@@ -73,7 +72,7 @@ def unsteady_aerofoils(
     if model == 0:
         return None
     if model not in MODELS:
-        raise FormatError(aerodyn.path, aerodyn.line(name), f"{name} from 0 to 8", str(model))
+        raise aerodyn.error(name, f"{name} from 0 to 8", str(model))
     blade = read_input(aerodyn.file("ADBlFile(1)")).table("NumBlNds")
     paths, columns = aerodyn.files("AFNames", "NumAFfiles"), polar_columns(aerodyn)
     aerofoils = [aerofoil_constants(path, model, columns) for path in paths]
@@ -138,7 +137,7 @@ def _positive(source: InputFile, name: str, default: float) -> float:
 
 def _linear_rows(source: InputFile, angle: np.ndarray, normal: np.ndarray, start: int) -> slice:
     """Rows in the middle of the attached range, which extends from the row of minimum drag."""
-    centre = (angle[1:] + angle[:-1]) / 2
+    centre = midpoints(angle)
     kernel = np.maximum(1 - ((centre[:, None] - centre) / _SMOOTHING_RADIUS) ** 2, 0) ** 3
     slope = kernel @ _ratio(np.diff(normal), np.diff(angle)) / kernel.sum(axis=1)
     first = max(int(np.searchsorted(centre, -_SEARCH_RANGE, "right")) - 1, 0)

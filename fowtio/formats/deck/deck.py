@@ -283,7 +283,7 @@ def read_deck(path: str | Path) -> Deck:
         files += [servodyn.discon.path, servodyn.discon.performance_file]
     return Deck(
         path=path,
-        title=primary.lines[1].strip() if len(primary.lines) > 1 else "",
+        title=primary.title,
         duration=primary.number("TMax", 0.0),
         gravity=gravity,
         air_density=_air_density(primary),
@@ -311,7 +311,7 @@ def _misplaced(primary: Path, elastodyn: Path, tower: Path) -> Iterator[Problem]
         if pairs := misplaced(source := read_input(path, layout), layout):
             listed = ", ".join(f"{name} as {other}" for name, other in pairs)
             text = f"OpenFAST reads by position and takes {listed}. fowtio follows the names."
-            yield Problem(text, path, source.line(pairs[0][0]))
+            yield source.note(pairs[0][0], text)
 
 
 def _air_density(primary: InputFile) -> float:
@@ -337,7 +337,7 @@ def _refuse_modules(primary: InputFile) -> None:
             found = f"{value} ({known.get(value, 'unknown')})"
             hint = "fowtio models a floater with the turbine that ElastoDyn describes"
             expected = f"{name} in {sorted(allowed)}"
-            raise FormatError(primary.path, primary.line(name), expected, found, hint)
+            raise primary.error(name, expected, found, hint)
 
 
 def _turbine(primary: InputFile) -> tuple[float, ElastoDyn]:
@@ -377,9 +377,9 @@ def _water_modules(primary: InputFile) -> tuple[HydroDyn | None, DeckSea | None]
         return hydrodyn, deck_sea(hydrodyn.input)
     if primary.integer("CompSeaSt", 0) == 1:
         return hydrodyn, read_seastate(primary.file("SeaStFile"))
-    line = primary.line("CompSeaSt" if primary.has("CompSeaSt") else "CompHydro")
+    name = "CompSeaSt" if primary.has("CompSeaSt") else "CompHydro"
     found = "no waves in HydroDyn's file and no SeaState"
-    raise FormatError(primary.path, line, "CompSeaSt 1 with HydroDyn", found)
+    raise primary.error(name, "CompSeaSt 1 with HydroDyn", found)
 
 
 def _with_diffraction(hydrodyn: HydroDyn, sea: DeckSea) -> HydroDyn:
@@ -411,7 +411,7 @@ def _carried_masses(
     """
     if growth := growth_slices(hydrodyn.members):
         text = f"marine growth of {joined(growth).mass:.6g} kg is part of the platform"
-        notes.append(Problem(text, hydrodyn.path, hydrodyn.input.line("NMGDepths")))
+        notes.append(hydrodyn.input.note("NMGDepths", text))
     if ballast := ballast_slices(hydrodyn.fillings, density):
         body = joined(ballast)
         text = f"ballast of filled members, {body.mass:.6g} kg, is part of the platform"
@@ -419,7 +419,7 @@ def _carried_masses(
             text += "; its restoring moment is in AddCLin (HydroDyn before OpenFAST 2.6)"
             weight = weight_stiffness(body.mass, body.centre, gravity)
             hydrodyn = replace(hydrodyn, stiffness=hydrodyn.stiffness - weight)
-        notes.append(Problem(text, hydrodyn.path, hydrodyn.input.line("NFillGroups")))
+        notes.append(hydrodyn.input.note("NFillGroups", text))
     return growth + ballast, hydrodyn
 
 
@@ -432,21 +432,16 @@ def _with_masses(hull: ElasticHull, platform: RigidBody, carried: list[RigidBody
 
 def _water(primary: InputFile, sea: DeckSea | None) -> tuple[float, float]:
     """Return depth and density: those of the sea's file when given, else the primary file's."""
-    values = []
-    for name, own in (
-        ("WtrDpth", sea.depth if sea else None),
-        ("WtrDens", sea.density if sea else None),
-    ):
-        value = own if own is not None else primary.positive(name, None)
-        if sea is not None and value is None:
+    if sea is None:
+        return primary.positive("WtrDpth", np.inf), primary.positive("WtrDens", 1025.0)
+
+    def of_primary(name: str) -> float:
+        if primary.is_default(name):
             expected = f"{name} in the primary or the sea's file"
             raise FormatError(primary.path, None, expected, "DEFAULT in both")
-        values.append(value)
-        if value is not None and value <= 0:
-            source = sea.input if sea and own is not None else primary
-            raise FormatError(source.path, source.line(name), f"{name} above zero", f"{value:g}")
-    depth, density = values
-    return depth if depth is not None else np.inf, density if density is not None else 1025.0
+        return primary.positive(name)
+
+    return sea.depth or of_primary("WtrDpth"), sea.density or of_primary("WtrDens")
 
 
 def _mooring(
@@ -462,7 +457,7 @@ def _mooring(
     if kind not in _MOORINGS:
         expected = "MAP++ (1), FEAMooring (2), MoorDyn (3) or none (0)"
         found = f"{kind} ({'OrcaFlex' if kind == 4 else 'unknown'})"
-        raise FormatError(primary.path, primary.line("CompMooring"), expected, found)
+        raise primary.error("CompMooring", expected, found)
     path = primary.file("MooringFile")
     read, assemble = _MOORINGS[kind]
     file = read(path)

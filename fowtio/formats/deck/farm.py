@@ -7,7 +7,6 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.errors import FormatError
 from fowtio.formats.deck.inflowwind import InflowWind, read_inflowwind
 from fowtio.formats.openfast.input import InputFile, read_input
 from fowtio.formats.text import find_file
@@ -51,13 +50,11 @@ def read_farm_deck(path: str | Path) -> FarmDeck:
     """Read a FAST.Farm primary file of OpenFAST 3 to 5; raise FormatError."""
     source = read_input(path)
     position, decks = _turbines(source)
-    if (shared := source.integer("Mod_SharedMooring", 0)) not in (0, _MOORDYN):
-        line = source.line("Mod_SharedMooring")
-        raise FormatError(source.path, line, "Mod_SharedMooring of 0 or 3", str(shared))
+    shared = source.choice("Mod_SharedMooring", (0, _MOORDYN), "Mod_SharedMooring of 0 or 3", 0)
     ambient = source.integer("Mod_AmbWind") in _INFLOWWIND
     return FarmDeck(
         path=source.path,
-        title=source.lines[1].strip(),
+        title=source.title,
         position=position,
         decks=decks,
         mooring=source.file("SharedMoorFile") if shared else None,
@@ -70,12 +67,12 @@ def read_farm_deck(path: str | Path) -> FarmDeck:
 def _turbines(source: InputFile) -> tuple[np.ndarray, tuple[Path, ...]]:
     table, decks = source.table("NumTurbines"), []
     if not len(table):
-        raise FormatError(source.path, source.line("NumTurbines"), "at least one turbine", "0")
-    rows = table.column("WT_FASTInFile"), table.numbers("WT_Z"), table.numbers_of_lines
-    for name, height, line in zip(*rows, strict=True):
+        raise source.error("NumTurbines", "at least one turbine", "0")
+    rows = zip(table.column("WT_FASTInFile"), table.numbers("WT_Z"), strict=True)
+    for k, (name, height) in enumerate(rows):
         if height:
-            raise FormatError(source.path, line, "WT_Z of 0 for a floating turbine", f"{height:g}")
+            raise table.error(k, "WT_Z of 0 for a floating turbine", f"{height:g}")
         if (deck := find_file(source.path.parent, name)) is None:
-            raise FormatError(source.path, line, "an existing file as WT_FASTInFile", name)
+            raise table.error(k, "an existing file as WT_FASTInFile", name)
         decks.append(deck)
     return np.column_stack([table.numbers("WT_X"), table.numbers("WT_Y")]), tuple(decks)

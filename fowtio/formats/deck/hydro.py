@@ -52,7 +52,7 @@ def deck_hydro(deck: Deck, path: Path | None = None, **options) -> HydroCoeffici
             found="none",
             hint="Without hydrostatic forces the floater has no equilibrium",
         )
-    water = {"density": deck.density, "gravity": deck.gravity, "depth": deck.depth}
+    water = _water(deck)
     members = inertia_elements(deck.hydrodyn.members, deck.density, deck.gravity)
     if members is not None and members.position[:, 2].min(initial=0) < -deck.depth:
         raise FormatError(
@@ -75,14 +75,18 @@ def deck_hydro(deck: Deck, path: Path | None = None, **options) -> HydroCoeffici
     return with_members(potential, members)
 
 
+def _water(deck: Deck) -> dict[str, float]:
+    return {name: getattr(deck, name) for name in _UNITS}
+
+
 def deck_bodies(deck: Deck, **options) -> tuple[PotentialBody, ...]:
     """Return the potential-flow bodies of a deck, each without the others."""
     hydrodyn = deck.hydrodyn
     assert hydrodyn is not None
-    options |= {"density": deck.density, "gravity": deck.gravity, "depth": deck.depth}
+    options |= _water(deck)
     every = [(file, k) for file in hydrodyn.files for k in range(len(file.bodies))]
     bodies = []
-    for file, k in every if hydrodyn.potential_flow else ():
+    for file, k in every:
         body = file.bodies[k]
         alone = _of_file(replace(file, bodies=(body,)), hydrodyn.yaw, options, first=k + 1)
         hydro = _headings_turned(superposed([alone], file.waves.position[None]), hydrodyn.yaw)
@@ -115,8 +119,8 @@ def _all_bodies(hydrodyn: HydroDyn, options: dict[str, Any]) -> HydroCoefficient
     try:
         hydro = superposed(parts, crests) if len(parts) > 1 or crests.any() else parts[0]
     except ValueError as error:
-        line, hint = hydrodyn.input.line("PotFile"), "Compute the excitation for a full turn"
-        raise FormatError(hydrodyn.path, line, "common wave headings", str(error), hint) from None
+        hint = "Compute the excitation for a full turn"
+        raise hydrodyn.input.error("PotFile", "common wave headings", str(error), hint) from None
     if hydro.hydrostatic_stiffness is not None:  # HydroDyn takes the yaw column from PtfmCOBxt, yt
         stiffness, lift = hydro.hydrostatic_stiffness.copy(), hydro.density * hydro.gravity
         stiffness[3:5, 5] = -lift * hydrodyn.volume * hydrodyn.centre_of_buoyancy

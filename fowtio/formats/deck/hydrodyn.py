@@ -10,7 +10,6 @@ from typing import Any
 import numpy as np
 from scipy.linalg import block_diag
 
-from fowtio.errors import FormatError
 from fowtio.formats.deck.layouts import HYDRODYN_FILE
 from fowtio.formats.deck.morison import read_members
 from fowtio.formats.format import Format
@@ -158,7 +157,7 @@ def _potential_flow(deck: InputFile) -> bool:
     model = deck.integer("PotMod")
     if model not in (0, 1):
         expected = "PotMod 0 (none) or 1 (WAMIT form)"
-        raise FormatError(deck.path, deck.line("PotMod"), expected, deck.text("PotMod"))
+        raise deck.error("PotMod", expected)
     return model == 1
 
 
@@ -171,7 +170,7 @@ def _files(deck: InputFile) -> tuple[PotentialFile, ...]:
         ("NBodyMod", mode in (1, 2, 3), "NBodyMod 1, 2 or 3"),
     ):
         if not valid:
-            raise FormatError(deck.path, deck.line(name), expected, deck.text(name))
+            raise deck.error(name, expected)
     names = (*_REFERENCE_POINT, "PtfmRefztRot", "PtfmVol0", "PtfmCOBxt", "PtfmCOByt")
     bodies = tuple(
         HydroBody(
@@ -186,7 +185,7 @@ def _files(deck: InputFile) -> tuple[PotentialFile, ...]:
     stems, lengths = deck.values("PotFile"), _each(deck, "WAMITULEN", len(groups))
     if len(stems) < len(groups):
         found = " ".join(stems)
-        raise FormatError(deck.path, deck.line("PotFile"), f"{count} names for PotFile", found)
+        raise deck.error("PotFile", f"{count} names for PotFile", found)
     return tuple(
         PotentialFile(
             coefficients=_stem(deck, unquote(stem)),

@@ -60,10 +60,8 @@ class InflowWind:
 def read_inflowwind(path: str | Path) -> InflowWind:
     """Read an InflowWind file of any version; raise FormatError."""
     source = with_distinct_names(read_input(path, INFLOW))
-    kind = source.integer("WindType")
-    if kind not in _KINDS:
-        known = ", ".join(f"{k} ({name})" for k, (name, _) in _KINDS.items())
-        raise FormatError(source.path, source.line("WindType"), f"a WindType of {known}", str(kind))
+    known = ", ".join(f"{k} ({name})" for k, (name, _) in _KINDS.items())
+    kind = source.choice("WindType", _KINDS, f"a WindType of {known}")
     turbsim = None
     if kind == 3:
         turbsim = source.path.parent / source.text("FileName_BTS").replace("\\", "/")
@@ -159,7 +157,7 @@ def _hawc(source: InputFile, height: float, duration: float) -> HubWind:
 
 
 def _user(source: InputFile, height: float, duration: float) -> HubWind:
-    raise FormatError(source.path, source.line("WindType"), "steady wind or a file", "a routine")
+    raise source.error("WindType", "steady wind or a file", "a routine")
 
 
 def _bladed_native(source: InputFile, height: float, duration: float) -> HubWind:

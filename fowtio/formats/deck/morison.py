@@ -44,7 +44,7 @@ class _Row:
     names: frozenset[str]  # of the columns that it has, in lower case
 
     def error(self, expected: str, found: str, hint: str = "") -> FormatError:
-        return FormatError(self.table.path, self.table.numbers_of_lines[0], expected, found, hint)
+        return self.table.error(0, expected, found, hint)
 
     def text(self, name: str) -> str:
         return self.table.column(name)[0]
@@ -78,10 +78,10 @@ def _rows(table: InputTable, last_required: str = "") -> list[_Row]:
     """Split a table into rows. After the last required column, any text begins a comment."""
     names, rows = [name.lower() for name in table.columns], []
     last = names.index(last_required.lower()) if last_required.lower() in names else len(names)
-    for cells, line in zip(table.rows, table.numbers_of_lines, strict=True):
+    for index, cells in enumerate(table.rows):
         texts = (k for k, cell in enumerate(cells) if k > last and not is_number(cell))
         own = frozenset(names[: next(texts, len(cells))])
-        rows.append(_Row(replace(table, rows=[cells], numbers_of_lines=[line]), own))
+        rows.append(_Row(table.row(index), own))
     return rows
 
 

@@ -109,7 +109,7 @@ def deck_sum_forces(deck: Deck, use: str = "full") -> QTF | None:
         return None
     if kind not in (10, 11, 12):
         expected = "SumQTF 0, 10, 11 or 12"
-        raise FormatError(deck.hydrodyn.path, hydrodyn.line("SumQTF"), expected, str(kind))
+        raise hydrodyn.error("SumQTF", expected, str(kind))
     forces = _of_bodies(deck, "SumQTF", f".{kind}s", use)
     water = deck.sea.input if deck.sea is not None else hydrodyn
     return replace(
@@ -139,7 +139,7 @@ def _asked_file(module: HydroDyn) -> tuple[str, str] | None:
     if len(names) > 1 or kind not in kinds:
         expected = f"{name} 0 or one of {', '.join(map(str, kinds))}, and 0 for the other two"
         found = ", ".join(f"{n} {hydrodyn.text(n)}" for n in names)
-        raise FormatError(module.path, hydrodyn.line(name), expected, found)
+        raise hydrodyn.error(name, expected, found)
     return name, f".{kind}d" if kind >= 10 else f".{kind}"
 
 

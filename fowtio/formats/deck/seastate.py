@@ -8,7 +8,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.errors import FormatError, Problem
+from fowtio.errors import Problem
 from fowtio.formats.deck.layouts import SEASTATE_FILE
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, gives, read_input
@@ -88,14 +88,11 @@ def deck_sea(deck: InputFile) -> DeckSea:
     text = deck.text("WaveMod")
     kind = re.match(r"\d+", text)
     if kind is None:
-        raise FormatError(deck.path, deck.line("WaveMod"), "a number for WaveMod", text)
+        raise deck.error("WaveMod", "a number for WaveMod")
     notes: list[Problem] = []
     read = {0: _still, 1: _regular, 2: _jonswap, 3: _white_noise, 5: _elevation, 7: _components}
     seas = read[int(kind[0])](deck, notes) if int(kind[0]) in read else []
-    if (interaction := deck.integer("WvCrntMod", 0)) not in (0, 1, 2):
-        raise FormatError(
-            deck.path, deck.line("WvCrntMod"), "WvCrntMod 0, 1 or 2", str(interaction)
-        )
+    interaction = deck.choice("WvCrntMod", (0, 1, 2), "WvCrntMod 0, 1 or 2", 0)
     return DeckSea(
         sea=seas[0] if seas else None,
         more_seas=tuple(seas[1:]),
@@ -133,7 +130,7 @@ def _regular(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
     rounded = duration / round(duration / period) if duration >= period else period
     if abs(rounded / period - 1) > 1e-3:
         text = f"the wave period is {rounded:.4g} s as in OpenFAST, so that it divides WaveTMax"
-        notes.append(Problem(text, deck.path, deck.line("WaveTp")))
+        notes.append(deck.note("WaveTp", text))
     return [regular_wave(deck.positive("WaveHs"), rounded, _heading(deck))]
 
 
@@ -162,7 +159,7 @@ def _elevation(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
         return []
     if len(table) < 2 or np.any(np.diff(table[:, 0]) <= 0):
         expected = "a wave record with at least two rows and ascending times"
-        raise FormatError(deck.path, deck.line("WvKinFile"), expected, deck.text("WvKinFile"))
+        raise deck.error("WvKinFile", expected)
     step = np.diff(table[:, 0]).mean()
     elevation = table[: max(round(deck.positive("WaveTMax") / step), 2), 1]
     amplitude = 2 * np.abs(np.fft.rfft(elevation, norm="forward"))
@@ -190,7 +187,7 @@ def _wave_file(deck: InputFile, suffix: str, columns: int, notes) -> np.ndarray 
     path = find_file(deck.path.parent, name + suffix) or find_file(deck.path.parent, name)
     if path is None:
         text = f"wave file {name}{suffix} not found: the deck gives no sea state"
-        notes.append(Problem(text, deck.path, deck.line("WvKinFile")))
+        notes.append(deck.note("WvKinFile", text))
         return None
     lines = read_lines(path)
     start = next((i for i, line in enumerate(lines) if re.match(r"\s*[-+.\d]", line)), 0)
@@ -218,8 +215,7 @@ def _current(deck: InputFile) -> Current | None:
         depth_independent_heading=np.radians(deck.number("CurrDIDir")),
     )
     if current.near_surface and current.near_surface_depth <= 0:
-        line, text = deck.line("CurrNSRef"), deck.text("CurrNSRef")
-        raise FormatError(deck.path, line, "a depth above zero", text)
+        raise deck.error("CurrNSRef", "a depth above zero")
     return None if current.still else current
 
 
@@ -234,7 +230,7 @@ def _spreading(deck: InputFile) -> dict[str, float]:
     ):
         if wrong:
             expected = f"{name} above zero (and up to 360 degrees)"
-            raise FormatError(deck.path, deck.line(name), expected, deck.text(name))
+            raise deck.error(name, expected)
     return {"spreading": exponent, "spreading_range": span}
 
 
@@ -244,7 +240,7 @@ def _sea(deck: InputFile, name: str, **values) -> SeaState:
     try:
         return SeaState(heading=heading, **values)
     except ValueError as error:
-        raise FormatError(deck.path, deck.line(name), "a possible sea", hint=str(error)) from None
+        raise deck.error(name, "a possible sea", found="", hint=str(error)) from None
 
 
 def _describe(sea: DeckSea) -> list[tuple[str, str]]:

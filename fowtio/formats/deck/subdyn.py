@@ -66,7 +66,7 @@ def read_subdyn(path: str | Path) -> SubDyn:
     deck = with_distinct_names(read_input(path))
     if deck.integer("NReact", 0) > 0:
         hint = "fowtio models floating turbines"
-        raise FormatError(deck.path, deck.line("NReact"), "NReact 0", deck.text("NReact"), hint)
+        raise deck.error("NReact", "NReact 0", hint=hint)
     position = _rows(deck.table("NJoints"), "JointID", [f"Joint{c}ss" for c in "XYZ"])
     joints = np.reshape(list(position.values()), (-1, 3))
     index = {joint: k for k, joint in enumerate(position)}
@@ -104,8 +104,7 @@ def _damping_ratios(deck: InputFile) -> tuple[float, ...]:
         if min(percent) < 0:
             raise ValueError
     except ValueError:
-        line, found = deck.line("JDampings"), deck.text("JDampings")
-        raise FormatError(deck.path, line, "JDampings of 0 % or more", found) from None
+        raise deck.error("JDampings", "JDampings of 0 % or more") from None
     return tuple(value / 100 for value in percent)
 
 
@@ -127,8 +126,7 @@ def _outputs(deck: InputFile, frame: BeamFrame) -> tuple[SectionLoad, ...]:
             and any(load.beam == row[0] for load in ends)
         ):
             if not (row[1 + node].isdigit() and 0 < int(row[1 + node]) <= divisions + 1):
-                line, expected = table.numbers_of_lines[member - 1], "NodeCnt from 1 to NDiv + 1"
-                raise FormatError(deck.path, line, expected, row[1 + node])
+                raise table.error(member - 1, "NodeCnt from 1 to NDiv + 1", row[1 + node])
             name = f"M{member}N{node}{COMPONENTS[component]}"
             loads[name] = SectionLoad(name, row[0], (int(row[1 + node]) - 1) / divisions, component)
     return tuple(loads.values())
@@ -237,8 +235,7 @@ def _labels(table: InputTable, key: str) -> list[int]:
     labels = table.integers(key).tolist()
     for k, label in enumerate(labels):
         if label in labels[:k]:
-            line = table.numbers_of_lines[k]
-            raise FormatError(table.path, line, f"each {key} once", f"{label} again")
+            raise table.error(k, f"each {key} once", f"{label} again")
     return labels
 
 
@@ -262,9 +259,7 @@ def _section_axes(deck: InputFile, members: InputTable, k: int, axes: np.ndarray
     """Rotate the axes of member k by MSpin. Before OpenFAST 4.1, the column is a COSMID."""
     if len(members.rows[k]) < 7 or len(members.columns) < 7:
         return axes
-    row = replace(
-        members, rows=members.rows[k : k + 1], numbers_of_lines=members.numbers_of_lines[k : k + 1]
-    )
+    row = members.row(k)
     (value,) = row.numbers(members.columns[6])
     if any(deck.has(name) for name in _SECTIONS["1r"].counts.split()):
         return axes @ rotation([0.0, 0.0, np.radians(value)])

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import dataclass
 from pathlib import Path
 
 import numpy as np
@@ -185,11 +186,14 @@ def from_lags(path, amplitude: np.ndarray, lag: np.ndarray, line) -> np.ndarray:
     return amplitude * np.exp(-1j * np.radians(lag))
 
 
+@dataclass
 class _ListingPage:
-    """A page of the listing: its lines (first, last), its kind and its structure."""
+    """The lines of a listing below a title, the kind of their results, and their structure."""
 
-    def __init__(self, first: int, last: int, kind: str, structure: int):
-        self.first, self.last, self.kind, self.structure = first, last, kind, structure
+    first: int
+    last: int
+    kind: str
+    structure: int
 
 
 _KINDS = {

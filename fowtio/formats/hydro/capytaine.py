@@ -289,25 +289,24 @@ def write_capytaine(
     from fowtio.formats.netcdf import write_dataset
 
     path, hydro = Path(path), tabulated(hydro)
-    ends = [(0.0, hydro.added_mass_zero)], [(np.inf, hydro.added_mass_infinite)]
-    low, high = ([(w, a) for w, a in end if a is not None] for end in ends)
-    omega = np.concatenate([[w for w, _ in low], hydro.omega, [w for w, _ in high]])
-    pad = (len(low), len(high))
-    added = np.concatenate(
-        [np.array([a for _, a in end]).reshape(-1, 6, 6) for end in (low, [], high)]
+    zero, infinite = (
+        [] if a is None else [a] for a in (hydro.added_mass_zero, hydro.added_mass_infinite)
     )
-    added = np.concatenate([added[: pad[0]], hydro.added_mass, added[pad[0] :]])
+    pad = len(zero), len(infinite)
+    omega = np.pad(hydro.omega, pad, constant_values=(0.0, np.inf))
+    added = np.array([*zero, *hydro.added_mass, *infinite])
     damping = np.pad(hydro.radiation_damping, (pad, (0, 0), (0, 0)))
     matrix = ("omega", "radiating_dof", "influenced_dof")
     data: dict[str, tuple | float] = {
-        "added_mass": (matrix, np.swapaxes(added, 1, 2)),
-        "radiation_damping": (matrix, np.swapaxes(damping, 1, 2)),
-        "rotation_center": (("point_coordinates",), np.zeros(3)),
+        "added_mass": (matrix, added.mT),
+        "radiation_damping": (matrix, damping.mT),
+        "rotation_center": ("point_coordinates", np.zeros(3)),
     }
+    motions = [dof.capitalize() for dof in PLATFORM_DOFS]
     coordinates = {
         "omega": omega,
-        "radiating_dof": [dof.capitalize() for dof in PLATFORM_DOFS],
-        "influenced_dof": [dof.capitalize() for dof in PLATFORM_DOFS],
+        "radiating_dof": motions,
+        "influenced_dof": motions,
         "g": hydro.gravity,
         "rho": hydro.density,
         "water_depth": hydro.depth,

@@ -147,7 +147,7 @@ def stiffness_about(stiffness, centre, point, displaced_weight: float) -> np.nda
     -------
     (6, 6) array
     """
-    offset = np.asarray(point, dtype=float) - np.asarray(centre, dtype=float)
+    offset = np.subtract(point, centre)
     return move_matrix(stiffness, offset) + weight_stiffness(displaced_weight, offset, 1.0)
 
 
@@ -168,9 +168,7 @@ def without_weight(stiffness, mass: float, centre, point, gravity: float) -> np.
     -------
     (6, 6) array
     """
-    return np.asarray(stiffness) - weight_stiffness(
-        mass, np.asarray(centre, dtype=float) - np.asarray(point, dtype=float), gravity
-    )
+    return stiffness - weight_stiffness(mass, np.subtract(centre, point), gravity)
 
 
 def choose_bodies(path, wanted: BodyChoice, names: Sequence, what: str = "body") -> list[int]:

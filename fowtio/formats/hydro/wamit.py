@@ -218,7 +218,7 @@ def read_wamit(
         out |= dimensional_excitation(forces, data, out["omega"], length, density * gravity)
     if files[".hst"].is_file():
         stiffness = read_wamit_hydrostatics(files[".hst"], body=body)
-        stiffness = density * gravity * _powers(length, 2, len(stiffness)) * stiffness
+        stiffness = density * gravity * length_powers(length, 2, len(stiffness)) * stiffness
         for k, load in enumerate(weights_per_body(path, weight, count) if weight else ()):
             own = (slice(6 * k, 6 * k + 6),) * 2
             arm = (load[1] - bodies[k].position) @ turn_about_z(bodies[k].rotation)[:3, :3]
@@ -240,7 +240,7 @@ def _bodies(path, count: int, point, rotation, volume) -> list[HydroBody]:
     return [HydroBody(position=p, rotation=r or 0.0, volume=v) for p, r, v in rows]
 
 
-def _powers(length: float, power: int, size: int) -> np.ndarray:
+def length_powers(length: float, power: int, size: int = 6) -> np.ndarray:
     """Return the factors (size, size) of a matrix whose translations scale with a power of ULEN."""
     rotations = np.resize(_ROTATIONS, size)
     return float(length) ** (power + rotations[:, None] + rotations)
@@ -317,7 +317,7 @@ def dimensional_radiation(path, radiation: WamitRadiation, length: float, densit
         raise FormatError(path, expected="added mass and damping at finite periods", found="none")
     omega = 2 * np.pi / radiation.period[given]
     order = np.argsort(omega)
-    powers = _powers(length, 3, radiation.added_mass.shape[-1])
+    powers = length_powers(length, 3, radiation.added_mass.shape[-1])
     added, damping = density * powers * radiation.added_mass, density * powers * radiation.damping
     return {
         "omega": omega[order],
@@ -353,7 +353,7 @@ def dimensional_excitation(
     """
     own = 2 * np.pi / data.period[data.period > 0]
     order, notes = np.argsort(own), []
-    scale = weight_density * _powers(length, 2, data.force.shape[-1])[0]
+    scale = weight_density * length_powers(length, 2, data.force.shape[-1])[0]
     own, force = own[order], (data.force[:, data.period > 0] * scale)[:, order]
     if len(own) != len(omega) or not np.allclose(own, omega, rtol=1e-4):
         sound = ~np.isnan(force).any(axis=(0, 2))
@@ -547,7 +547,7 @@ def write_wamit(hydro: HydroCoefficients, stem: str | Path, *, length: float = 1
     if hydro.excitation is not None:
         files[".3"] = _excitation_rows(hydro, length)
     if hydro.hydrostatic_stiffness is not None:
-        powers = hydro.density * hydro.gravity * length ** (2.0 + _ROTATIONS[:, None] + _ROTATIONS)
+        powers = hydro.density * hydro.gravity * length_powers(length, 2)
         files[".hst"] = _matrix_rows(hydro.hydrostatic_stiffness / powers)
     paths = [stem.with_name(stem.name + suffix) for suffix in files]
     with atomic_folder(stem.parent) as folder:
@@ -557,7 +557,7 @@ def write_wamit(hydro: HydroCoefficients, stem: str | Path, *, length: float = 1
 
 
 def _radiation_rows(hydro: HydroCoefficients, length: float) -> list[str]:
-    powers = hydro.density * length ** (3.0 + _ROTATIONS[:, None] + _ROTATIONS)
+    powers = hydro.density * length_powers(length, 3)
     rows = []
     for period, matrix in ((-1.0, hydro.added_mass_zero), (0.0, hydro.added_mass_infinite)):
         if matrix is not None:

@@ -25,6 +25,7 @@ from fowtio.formats.hydro.common import (
     describe_hydro,
     finite,
     hydro_problems,
+    numbers_of,
     without_weight,
 )
 from fowtio.formats.hydro.wamit import (
@@ -33,9 +34,10 @@ from fowtio.formats.hydro.wamit import (
     dimensional_excitation,
     dimensional_radiation,
     excitation_of,
+    length_powers,
     radiation_of,
 )
-from fowtio.formats.text import number_at, numbers, read_lines
+from fowtio.formats.text import number_at, read_lines
 from model.conventions import turn_about_z
 from model.hydro.bodies import HydroBody
 from model.hydro.coefficients import HydroCoefficients
@@ -105,13 +107,13 @@ def _head(path, lines) -> dict:
 def _body_line(path, k: int, lines, body: dict) -> None:
     """Add what one line of the head says of a body: volumes, centres, restoring coefficients."""
     line = lines[k]
-    for label, name, count in (
-        ("Volumes (VOLX,VOLY,VOLZ):", "volumes", 3),
-        ("Center of Buoyancy (Xb,Yb,Zb):", "buoyancy", 3),
-        ("Center of Gravity  (Xg,Yg,Zg):", "gravity", 3),
+    for label, name in (
+        ("Volumes (VOLX,VOLY,VOLZ):", "volumes"),
+        ("Center of Buoyancy (Xb,Yb,Zb):", "buoyancy"),
+        ("Center of Gravity  (Xg,Yg,Zg):", "gravity"),
     ):
         if label in line:
-            body[name] = np.array(_values(path, k, line.split(label)[1], count))
+            body[name] = np.array(_values(path, k, line.split(label)[1], 3))
     if "C(3,3),C(3,4),C(3,5):" in line:
         first = _values(path, k, line.split(":")[1], 3)
         following = [*lines[k + 1 : k + 3], "", ""]
@@ -119,7 +121,7 @@ def _body_line(path, k: int, lines, body: dict) -> None:
         third = _values(path, k + 2, following[1].split(":")[-1], 2)
         c = np.zeros((6, 6))
         c[2, 2:5], c[3, 3:6], c[4, 4:6] = first, second, third
-        c[3, 2], c[4, 2], c[4, 3] = c[2, 3], c[2, 4], c[3, 4]
+        c[2:5, 2:5] += np.triu(c[2:5, 2:5], 1).T
         body["stiffness"] = c
 
 
@@ -136,8 +138,7 @@ def _body(head: dict) -> HydroBody:
 
 def _stiffness(head: dict, length: float, density: float, gravity: float) -> np.ndarray:
     """Return the stiffness (6, 6) of a body in its axes, without the weight."""
-    rotations = np.repeat([0, 1], 3)
-    total = density * gravity * length ** (2.0 + rotations[:, None] + rotations) * head["stiffness"]
+    total = density * gravity * length_powers(length, 2) * head["stiffness"]
     mass = density * float(np.median(head["volumes"]))
     return without_weight(total, mass, head["gravity"], np.zeros(3), gravity)
 
@@ -269,12 +270,7 @@ def _values(path, k: int, text: str, count: int) -> list[float]:
 
     Raise FormatError when there are not so many.
     """
-    try:
-        values = numbers(text)
-    except ValueError as error:
-        raise FormatError(
-            path, k + 1, expected=f"{count} numbers", found=text, hint=str(error)
-        ) from None
+    values = numbers_of(path, k, text)
     if len(values) != count:
         raise FormatError(path, k + 1, expected=f"{count} numbers", found=text)
     return values

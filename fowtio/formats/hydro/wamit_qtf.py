@@ -158,7 +158,7 @@ def write_wamit_drift(
         for m, beta in enumerate(np.degrees(heading))
         for mode, value in enumerate(force[m, n])
     ]
-    return _write_rows(Path(path), rows)
+    return write_file(path, "\n".join(rows) + "\n")
 
 
 def write_wamit_second_order(
@@ -188,12 +188,7 @@ def write_wamit_second_order(
         for mode in modes
         for value in [complex(force[m, i, j, mode])]
     ]
-    return _write_rows(Path(path), rows)
-
-
-def _write_rows(path: Path, rows: list[str]) -> Path:
-    write_file(path, "\n".join(rows) + "\n")
-    return path
+    return write_file(path, "\n".join(rows) + "\n")
 
 
 def _mirrored(force: np.ndarray, headings: np.ndarray, kind: str) -> np.ndarray:

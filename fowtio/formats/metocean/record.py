@@ -14,7 +14,7 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
-from fowtio.atomic import atomic_file
+from fowtio.atomic import write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines, span
 from fowtio.formats.metocean.columns import (
@@ -527,32 +527,18 @@ def _single(time: np.ndarray, values: dict) -> tuple:
     )
 
 
-def write_metocean(record: Metocean, path: str | Path, *, x_bearing: float = 90.0) -> Path:
+def write_metocean(record: Metocean, path: str | Path) -> Path:
     """Write a metocean record as CSV: UTC, SI, ascending, each time once, missing values empty.
 
-    Directions are written as compass bearings that wind and waves come from. Numbers are written in
-    full, so that reading restores them.
-
-    Parameters
-    ----------
-    x_bearing : float
-        Compass bearing of the +x axis [deg], as the record was read with.
+    Directions are written as compass bearings that wind and waves come from, with the +x axis
+    towards the east. Numbers are written in full, so that reading restores them.
     """
-    names = [name for name in _TITLES if name in record.values]
-    columns = [_column(record.values[name], name.endswith("heading"), x_bearing) for name in names]
-    stamps = np.datetime_as_string(record.time, unit="s")
-    with atomic_file(path) as temporary, temporary.open("w", encoding="utf-8") as stream:
-        stream.write(",".join(["time (UTC)", *(_TITLES[name] for name in names)]) + "\n")
-        stream.writelines(
-            ",".join(row) + "\n" for row in zip((f"{t}Z" for t in stamps), *columns, strict=True)
-        )
-    return Path(path)
-
-
-def _column(values: np.ndarray, angle: bool, x_bearing: float) -> list[str]:
-    """Return a quantity as texts, empty where it is missing."""
-    numbers = np.mod(x_bearing - np.degrees(values) - 180.0, 360.0) if angle else values
-    return ["" if v != v else repr(v) for v in numbers.tolist()]
+    table = pd.DataFrame({name: record[name] for name in _TITLES if name in record.values})
+    for name in table.columns.intersection(HEADINGS):
+        table[name] = (90.0 - np.degrees(table[name]) - 180.0) % 360.0
+    table.index = np.datetime_as_string(record.time, unit="s", timezone="UTC")
+    text = table.rename(columns=_TITLES).to_csv(index_label="time (UTC)", lineterminator="\n")
+    return write_file(path, text)
 
 
 def _recognises(path, head: bytes) -> bool:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -61,6 +62,11 @@ class MooringFile:
             take(self.path, line)
         return max(given, default=None)
 
+    def require_columns(self, line: int, row: list[str], count: int, expected: str) -> None:
+        """Raise FormatError if a row has fewer than `count` columns."""
+        if len(row) < count:
+            raise FormatError(self.path, line, expected, " ".join(row))
+
     def identifiers(self, section: str) -> list[str]:
         """Return the first column of a section, in which every entry must be different.
 
@@ -75,6 +81,15 @@ class MooringFile:
                 expected = f"every entry of the section of {section} once"
                 raise FormatError(self.path, line, expected, f"{row[0]} {times} times")
         return names
+
+
+@contextmanager
+def possible_system(path: Path) -> Iterator[None]:
+    """Turn the ValueError of an impossible mooring system into an error of its file."""
+    try:
+        yield
+    except ValueError as error:
+        raise FormatError(path, expected="a possible mooring system", hint=str(error)) from None
 
 
 def read_sections(
@@ -197,10 +212,9 @@ def check_width(file: MooringFile, widths: Mapping[str, int]) -> None:
     for name, width in widths.items():
         if not file.rows.get(name):
             raise FormatError(file.path, None, f"a section of {name} with rows", "none")
+        expected = f"at least {width} columns in the section of {name}"
         for i, row in file.rows[name]:
-            if len(row) < width:
-                expected = f"at least {width} columns in the section of {name}"
-                raise FormatError(file.path, i, expected, " ".join(row))
+            file.require_columns(i, row, width, expected)
 
 
 def line_types(

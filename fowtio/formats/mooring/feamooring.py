@@ -14,6 +14,7 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines
+from fowtio.formats.mooring.common import possible_system
 from fowtio.formats.openfast.input import is_rule, tokens
 from fowtio.formats.recording import name_values, take
 from fowtio.formats.text import is_number, number, read_lines
@@ -99,14 +100,11 @@ def feamooring_mooring(
 
     anchors = ends("LRadAnch", "LAngAnch", "LDpthAnch")
     fairleads = ends("LRadFair", "LAngFair", "LDrftFair")
-    try:
+    with possible_system(file.path):
         return MooringSystem(
             point_names=tuple(str(k + 1) for k in range(2 * count)),
             point_kind=("fixed",) * count + ("vessel",) * count,
             position=np.concatenate([anchors, fairleads]),
-            point_mass=np.zeros(2 * count),
-            point_volume=np.zeros(2 * count),
-            point_force=np.zeros((2 * count, 3)),
             line_names=tuple(str(k + 1) for k in range(count)),
             end_a=np.arange(count),
             end_b=np.arange(count) + count,
@@ -119,10 +117,6 @@ def feamooring_mooring(
             gravity=gravity,
             density=density,
         )
-    except ValueError as error:
-        raise FormatError(
-            file.path, expected="a possible mooring system", hint=str(error)
-        ) from None
 
 
 def _describe(file: FeaMooringFile) -> list[tuple[str, str]]:

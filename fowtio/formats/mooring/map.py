@@ -16,11 +16,19 @@ import numpy as np
 from fowtio.atomic import write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines
-from fowtio.formats.mooring.common import MooringFile, check_width, line_types, row_text, rule
+from fowtio.formats.mooring.common import (
+    MooringFile,
+    check_width,
+    line_types,
+    possible_system,
+    row_text,
+    rule,
+)
 from fowtio.formats.openfast.input import tokens
 from fowtio.formats.openfast.syntax import included_lines
 from fowtio.formats.recording import Cells
 from fowtio.formats.text import is_number, number_at
+from model.conventions import about_axis
 from model.mooring.system import MooringSystem
 
 _COLUMNS = {
@@ -108,12 +116,8 @@ def map_mooring(
         depth = float(deepest)
     lines = [_line(file, i, row, points, depth, density) for i, row in file.rows["lines"]]
     angles = np.radians((0.0, *_repeat(file)))
-    try:
+    with possible_system(file.path):
         return _repeated(points, lines, angles, depth, gravity, density)
-    except ValueError as error:
-        raise FormatError(
-            file.path, expected="a possible mooring system", hint=str(error)
-        ) from None
 
 
 def write_map(system: MooringSystem, path: str | Path) -> Path:
@@ -127,14 +131,23 @@ def write_map(system: MooringSystem, path: str | Path) -> Path:
         The system is a stack of designs.
     """
     types, type_of_line = line_types(system)
-    text = [rule("LINE DICTIONARY"), "LineType  Diam  MassDenInAir  EA  CB  CIntDamp  Ca  Cdn  Cdt"]
-    text += ["(-)  (m)  (kg/m)  (N)  (-)  (Pa-s)  (-)  (-)  (-)"]
+    text = [
+        rule("LINE DICTIONARY"),
+        "LineType  Diam  MassDenInAir  EA  CB  CIntDamp  Ca  Cdn  Cdt",
+        "(-)  (m)  (kg/m)  (N)  (-)  (Pa-s)  (-)  (-)  (-)",
+    ]
     text += [f"type{k + 1}  {row_text(row)}  0  0  0  0" for k, row in enumerate(types)]
-    text += [rule("NODE PROPERTIES"), "Node  Type  X  Y  Z  M  V  FX  FY  FZ"]
-    text += ["(-)  (-)  (m)  (m)  (m)  (kg)  (m^3)  (N)  (N)  (N)"]
+    text += [
+        rule("NODE PROPERTIES"),
+        "Node  Type  X  Y  Z  M  V  FX  FY  FZ",
+        "(-)  (-)  (m)  (m)  (m)  (kg)  (m^3)  (N)  (N)  (N)",
+    ]
     text += [_node_text(system, i) for i in range(len(system.point_names))]
-    text += [rule("LINE PROPERTIES"), "Line  LineType  UnstrLen  NodeAnch  NodeFair  Flags"]
-    text += ["(-)  (-)  (m)  (-)  (-)  (-)"]
+    text += [
+        rule("LINE PROPERTIES"),
+        "Line  LineType  UnstrLen  NodeAnch  NodeFair  Flags",
+        "(-)  (-)  (m)  (-)  (-)  (-)",
+    ]
     for j, kind in enumerate(type_of_line):
         ends = f"{system.end_a[j] + 1}  {system.end_b[j] + 1}"
         length = row_text([system.length[j]])
@@ -144,8 +157,7 @@ def write_map(system: MooringSystem, path: str | Path) -> Path:
         if system.seabed_offset[j] == np.inf:
             text[-1] += " omit_contact"
     text += [rule("SOLVER OPTIONS"), "Option", "(-)", "outer_tol 1e-6"]
-    write_file(path, "\n".join(text) + "\n")
-    return Path(path)
+    return write_file(path, "\n".join(text) + "\n")
 
 
 def _node_text(system: MooringSystem, i: int) -> str:
@@ -221,9 +233,7 @@ def _repeated(points, lines, angles, depth, gravity, density) -> MooringSystem:
     MAP++ turns the copies clockwise seen from above: a line towards 60 degrees repeated at 240
     goes towards 180.
     """
-    turns = [
-        np.array([[np.cos(a), np.sin(a), 0], [-np.sin(a), np.cos(a), 0], [0, 0, 1]]) for a in angles
-    ]
+    turns = about_axis(-angles, 2)
     copies = range(len(angles))
     ids = range(1, len(points) + 1)
     end_a, end_b, *values = (np.array(column) for column in zip(*lines, strict=True))

@@ -23,6 +23,7 @@ from fowtio.formats.mooring.common import (
     check_width,
     line_types,
     other_sections,
+    possible_system,
     read_sections,
     read_table,
     row_text,
@@ -70,7 +71,6 @@ _WORDS = {
     1: {"fixed": "Fixed", "vessel": "Vessel", "connect": "Connect"},
     2: {"fixed": "Fixed", "vessel": "Coupled", "connect": "Free"},
 }
-_REFUSED = {"loads": "external loads"}
 _COLUMNS = {
     "line types": "name diam massden ea ba ei cd ca cdax caax cl df cf",
     "points": "id attachment x y z mass volume cda ca",
@@ -168,9 +168,8 @@ def moordyn_mooring(
     FormatError
         Also for what is not modelled: external loads, pinned bodies and rods.
     """
-    for name, what in _REFUSED.items():
-        for i, row in file.rows.get(name, []):
-            raise FormatError(file.path, i, f"a mooring system without {what}", " ".join(row))
+    for i, row in file.rows.get("loads", []):
+        raise FormatError(file.path, i, "a mooring system without external loads", " ".join(row))
     types = {row[0].lower(): (i, row) for i, row in file.rows["line types"]}
     properties = {name: _line_type(file, *entry) for name, entry in types.items()}
     depth, bathymetry = _seabed(file, depth)
@@ -178,15 +177,15 @@ def moordyn_mooring(
     origin = np.zeros((1, 3)) if floater_origin is None else np.asarray(floater_origin)
     points = read_points(file, depth, bathymetry, density, len(origin))
     lines = [_line(file, i, row, properties, points) for i, row in file.rows["lines"]]
-    ends, clamps, lengths, line_type = zip(*lines, strict=True)
+    end_a, end_b, clamps, lengths, line_type = zip(*lines, strict=True)
     diameter, mass, stiffness, curves = zip(*line_type, strict=True)
     friction = _option(file, ("mu_ka", "frictioncoefficient"), 0.0)
-    try:
+    with possible_system(file.path):
         return MooringSystem(
             **points.fields(),
             line_names=tuple(file.identifiers("lines")),
-            end_a=np.array(ends)[:, 0],
-            end_b=np.array(ends)[:, 1],
+            end_a=np.array(end_a),
+            end_b=np.array(end_b),
             length=np.array(lengths),
             mass_per_length=np.array(mass),
             diameter=np.array(diameter),
@@ -199,12 +198,8 @@ def moordyn_mooring(
             density=density,
             dynamics=_dynamics(file, types, np.array(clamps)),
             floater_origin=origin,
-            floater_heading=floater_heading,
+            floater_heading=np.zeros(len(origin)) if floater_heading is None else floater_heading,
         )
-    except ValueError as error:
-        raise FormatError(
-            file.path, expected="a possible mooring system", hint=str(error)
-        ) from None
 
 
 def write_moordyn(
@@ -251,10 +246,13 @@ def write_moordyn(
     ]
     if friction:
         text.append(f"{row_text([friction])}  MU_KA  - axial friction of the seabed (-)")
-    text += [rule("OUTPUTS"), *(f"FairTen{j + 1}" for j in range(len(type_of_line))), "END"]
-    text += [rule("need this line")]
-    write_file(path, "\n".join(text) + "\n")
-    return Path(path)
+    text += [
+        rule("OUTPUTS"),
+        *(f"FairTen{j + 1}" for j in range(len(type_of_line))),
+        "END",
+        rule("need this line"),
+    ]
+    return write_file(path, "\n".join(text) + "\n")
 
 
 def _time_step(system: MooringSystem, dynamics: LineDynamics, segments: NDArray) -> float:
@@ -285,8 +283,11 @@ def _types_text(types: np.ndarray, version: int, *, damped: bool) -> list[str]:
     else:
         columns, units = "BA/-zeta  EI  Cd  Ca  CdAx  CaAx", "(N-s)  (N-m^2)  (-)  (-)  (-)  (-)"
         names = "bending_stiffness drag added_mass axial_drag axial_added_mass"
-    text = [rule("LINE TYPES"), f"Name  Diam  MassDen  EA  {columns}"]
-    text += [f"(name)  (m)  (kg/m)  (N)  {units}"]
+    text = [
+        rule("LINE TYPES"),
+        f"Name  Diam  MassDen  EA  {columns}",
+        f"(name)  (m)  (kg/m)  (N)  {units}",
+    ]
     for k, row in enumerate(types, 1):
         value = dict(zip(DYNAMICS, row[4:], strict=True))
         # Without dynamics, critical damping of the segments keeps simulations stable.
@@ -323,12 +324,17 @@ def _points_text(system: MooringSystem, version: int) -> list[str]:
 
 
 def _lines_text(system: MooringSystem, type_of_line, version: int, segments: NDArray) -> list[str]:
-    text = [rule("LINES"), "ID  LineType  AttachA  AttachB  UnstrLen  NumSegs  LineOutputs"]
-    text += ["(#)  (name)  (#)  (#)  (m)  (-)  (-)"]
+    text = [
+        rule("LINES"),
+        "ID  LineType  AttachA  AttachB  UnstrLen  NumSegs  LineOutputs",
+        "(#)  (name)  (#)  (#)  (m)  (-)  (-)",
+    ]
     if version == 1:
-        text = [rule("LINE PROPERTIES")]
-        text += ["Line  LineType  UnstrLen  NumSegs  NodeAnch  NodeFair  Outputs"]
-        text += ["(-)  (-)  (m)  (-)  (-)  (-)  (-)"]
+        text = [
+            rule("LINE PROPERTIES"),
+            "Line  LineType  UnstrLen  NumSegs  NodeAnch  NodeFair  Outputs",
+            "(-)  (-)  (m)  (-)  (-)  (-)  (-)",
+        ]
     for j, kind in enumerate(type_of_line):
         ends, length = f"{system.end_a[j] + 1}  {system.end_b[j] + 1}", row_text([system.length[j]])
         count = segments[j]
@@ -493,7 +499,7 @@ def _line(file: MooringFile, i: int, row: list[str], types: dict, points: Points
         found.append(points.ends[name])
     (a, leaving), (b, arriving) = found
     length = number_at(file.path, i, _cell(file, row, "unstrlen"))
-    return (a, b), (leaving, -arriving), length, types[row[1].lower()]
+    return a, b, (leaving, -arriving), length, types[row[1].lower()]
 
 
 def _cell(file: MooringFile, row: list[str], column: str) -> str:

@@ -131,9 +131,7 @@ class _Reader:
         return _Carrier(_KIND_OF_WORD[word])
 
     def body_frame(self, i: int, row: list[str]) -> _Carrier:
-        if len(row) < 9:
-            expected = "position, orientation and mass of a body"
-            raise FormatError(self.file.path, i, expected, " ".join(row))
+        self.file.require_columns(i, row, 9, "position, orientation and mass of a body")
         carrier, values = self.carrier(i, row[1]), self.numbers(i, row[2:9])
         roll, pitch, yaw = (about_axis(np.radians(values[3 + k]), k) for k in range(3))
         number = i if carrier.kind == "connect" else 0
@@ -156,8 +154,8 @@ class _Reader:
         position = self.points.rows[index]["position"]
         depth, margin = self.depth_at(position), BATHYMETRY_TOLERANCE if self.bathymetry else 1e-3
         if carrier.kind == "fixed" and position[2] < -depth - margin * self.depth:
-            expected, hint = f"Z of at least {-depth:g} m", "correct Z or WtrDpth"
-            hint = f"The point is below the seabed; {hint}"
+            expected = f"Z of at least {-depth:g} m"
+            hint = "The point is below the seabed; correct Z or WtrDpth"
             raise FormatError(self.file.path, i, expected, f"{position[2]:g}", hint)
 
     def depth_at(self, position: np.ndarray) -> float:
@@ -165,26 +163,19 @@ class _Reader:
 
     def force(self, i: int, row: list[str]) -> np.ndarray:
         """Return the constant force on a point [N], of version 1 only."""
-        path, columns, units = (
-            self.file.path,
-            self.file.columns["points"],
-            self.file.units["points"],
-        )
+        columns, units = self.file.columns["points"], self.file.units["points"]
         if "fx" not in columns:
             return np.zeros(3)
         k = columns.index("fx")
         force = self.numbers(i, row[k : k + 3])
-        if len(force) < 3:
-            raise FormatError(path, i, "FX, FY and FZ", " ".join(row))
+        self.file.require_columns(i, row, k + 3, "FX, FY and FZ")
         if np.any(force) and len(units) > k and "kn" in units[k]:
             hint = "MoorDyn takes newtons; the heading says kN"
-            raise FormatError(path, i, "forces in N", " ".join(row[k : k + 3]), hint)
+            raise FormatError(self.file.path, i, "forces in N", " ".join(row[k : k + 3]), hint)
         return force
 
     def rod(self, i: int, row: list[str]) -> None:
-        if len(row) < 10:
-            expected = "attachment, both ends and NumSegs of a rod"
-            raise FormatError(self.file.path, i, expected, " ".join(row))
+        self.file.require_columns(i, row, 10, "attachment, both ends and NumSegs of a rod")
         carrier, (a, b) = self.carrier(i, row[2]), self.numbers(i, row[3:9]).reshape(2, 3)
         length, segments = float(np.linalg.norm(b - a)), self.numbers(i, [row[9]])[0]
         if not length and segments:
@@ -212,8 +203,7 @@ class _Reader:
         if name.lower() not in types:
             raise FormatError(self.file.path, i, "a rod type of the list", name)
         i, row = types[name.lower()]
-        if len(row) < 7:
-            raise FormatError(self.file.path, i, "7 columns of a rod type", " ".join(row))
+        self.file.require_columns(i, row, 7, "7 columns of a rod type")
         diameter, mass, drag, added, end_drag, end_added = self.numbers(i, row[1:7])
         area, end = np.pi / 4 * diameter**2, np.r_[1.0, np.zeros(_ROD_SEGMENTS - 1), 1.0]
         return [
@@ -229,8 +219,7 @@ class _Reader:
         ]
 
     def free_body(self, i: int, row: list[str]) -> None:
-        if len(row) < 14:
-            raise FormatError(self.file.path, i, "14 columns of a free body", " ".join(row))
+        self.file.require_columns(i, row, 14, "14 columns of a free body")
         carrier, (mass, volume) = self.bodies[row[0]], self.numbers(i, [row[8], row[11]])
         centre = self.components(i, row[9], {1: [None, None, 0], 3: [0, 1, 2]})
         inertia, added = (self.components(i, row[k], {1: [0] * 3, 3: [0, 1, 2]}) for k in (10, 13))

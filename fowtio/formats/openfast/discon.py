@@ -15,6 +15,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
+from functools import reduce
 from pathlib import Path
 
 import numpy as np
@@ -103,7 +104,7 @@ def read_discon(path: str | Path) -> Discon:
     return Discon(
         path=file.path,
         controller=controller,
-        performance_file=find_file_or_beside(file.path.parent, name) if name else None,
+        performance_file=find_file_or_beside(file.path.parent, name),
         shutdown_speed=file.number("SD_MaxGenSpd", 0.0) / ratio or None,
     )
 
@@ -222,10 +223,7 @@ def _redefined_inputs(file: InputFile) -> dict[str, object]:
     """Return the inputs whose meaning has changed."""
     values: dict[str, object] = {}
     if not file.has("VS_ConstPower"):  # before 2.9 the odd modes held the power constant
-        mode = file.integer("VS_ControlMode")
-        if mode not in range(4):
-            expected = "a VS_ControlMode of 0, 1, 2, 3"
-            raise FormatError(file.path, file.line("VS_ControlMode"), expected, str(mode))
+        mode = file.choice("VS_ControlMode", range(4), "a VS_ControlMode of 0, 1, 2, 3")
         values = {"VS_ControlMode": 1 + mode // 2, "VS_ConstPower": mode % 2}
     if file.has("F_NotchType") and not file.has("F_FlHighPassFreq") and file.integer("Fl_Mode", 0):
         values["Fl_Mode"] = 2  # the first versions had only the feedback of the rotational velocity
@@ -260,7 +258,7 @@ def _numbers(file: InputFile, name: str) -> np.ndarray:
         return np.array([number(token) for token in file.values(name)])
     except ValueError:
         found = " ".join(file.values(name))
-        raise FormatError(file.path, file.line(name), f"numbers for {name}", found) from None
+        raise file.error(name, f"numbers for {name}", found) from None
 
 
 def _table(file: InputFile, count: str, *names: str) -> tuple[np.ndarray, ...]:
@@ -275,10 +273,7 @@ def _table(file: InputFile, count: str, *names: str) -> tuple[np.ndarray, ...]:
 
 
 def _in_series(filters: list[Filter]) -> Filter:
-    out = PASS
-    for part in filters:
-        out = out.then(part)
-    return out
+    return reduce(Filter.then, filters, PASS)
 
 
 def _speed_filter(file: InputFile) -> Filter:
@@ -297,7 +292,7 @@ def _notches(file: InputFile, signal: str) -> list[Filter]:
         name = f"F_{signal}Notch_Ind"
         expected = f"{count} indices of the {len(rows)} notch filters"
         found = " ".join(file.values(name)) if file.has(name) else "none"
-        raise FormatError(file.path, file.line(f"F_{signal}Notch_N"), expected, found)
+        raise file.error(f"F_{signal}Notch_N", expected, found)
     return [notch(*rows[k]) for k in index if rows[k, 0] > 0]
 
 
@@ -332,11 +327,8 @@ def _pitch_control(file: InputFile, ratio: float) -> PitchControl:
 
 def _torque_mode(file: InputFile) -> tuple[str, bool]:
     """Return the mode of the torque control and whether it holds the power above rated wind."""
-    mode = file.integer("VS_ControlMode")
     names = {0: "none", 1: "optimal", 2: "wind_estimate", 3: "power", 4: "torque"}
-    if mode not in names:
-        expected = f"a VS_ControlMode of {', '.join(map(str, names))}"
-        raise FormatError(file.path, file.line("VS_ControlMode"), expected, str(mode))
+    mode = file.choice("VS_ControlMode", names, "a VS_ControlMode of 0, 1, 2, 3, 4")
     return names[mode], bool(file.integer("VS_ConstPower"))
 
 

@@ -142,22 +142,13 @@ def _record(path, lines, start, counts, names, speed) -> Linearisation:
     else:
         widths, rows = [1, 1, 1, q, q, q, u, w], q
         out_widths = [1, 0, 0, 0, q, q, u, w]
-    keep = [k for k in range(len(widths)) if widths[k] or k < len(widths) - 2]
     at = start + 3
-    state = _block(path, lines, at, rows, [widths[k] for k in keep])
-    output = (
-        _block(path, lines, at + rows + 3, y, [out_widths[k] for k in keep])
-        if y
-        else [np.zeros((0, out_widths[k])) for k in keep]
-    )
-    full, full_out = (dict(zip(keep, block, strict=True)) for block in (state, output))
-    for k in range(len(widths)):
-        full.setdefault(k, np.zeros((rows, 0)))
-        full_out.setdefault(k, np.zeros((y, 0)))
+    state = _block(path, lines, at, rows, widths)
+    output = _block(path, lines, at + rows + 3, y, out_widths)
     model = (
-        _first_order(full, full_out)
+        _first_order(state, output)
         if counts["order"] == 1
-        else _second_order(path, start + 1, full, full_out, q)
+        else _second_order(path, start + 1, state, output, q)
     )
     return _linearisation(path, model, names, title, speed, q)
 
@@ -165,8 +156,13 @@ def _record(path, lines, start, counts, names, speed) -> Linearisation:
 def _block(
     path: Path, lines: list[str], first: int, rows: int, widths: list[int]
 ) -> list[np.ndarray]:
-    """Return the groups of columns of consecutive lines, each (rows, width)."""
+    """Return the groups of columns of consecutive lines, each (rows, width).
+
+    The last two groups, of controls and winds, are not in the file if they have no columns.
+    """
     out = [np.zeros((rows, width)) for width in widths]
+    written = out[:-2] + [group for group in out[-2:] if group.size]
+    widths = [group.shape[1] for group in written]
     for r in range(rows):
         i = first + r
         line = lines[i] if i < len(lines) else "end of file"
@@ -183,42 +179,42 @@ def _block(
                 expected=f"row {r + 1} of {rows} with groups of {want} finite numbers",
                 found=line,
             )
-        for k, v in enumerate(values):
-            out[k][r] = v
+        for group, v in zip(written, values, strict=True):
+            group[r] = v
     return out
 
 
 def _first_order(state, output) -> dict:
     return {
         "A": state[2],
-        "B": np.hstack([state[3], state[4]]),
+        "B": np.hstack(state[3:]),
         "C": output[2],
-        "D": np.hstack([output[3], output[4]]),
-        "point": state[1][:, 0],
-        "derivative": state[0][:, 0],
-        "output": output[0][:, 0],
+        "D": np.hstack(output[3:]),
+        "state_point": state[1][:, 0],
+        "state_derivative": state[0][:, 0],
+        "output_point": tuple(output[0][:, 0]),
         "jacobians": {},
     }
 
 
 def _second_order(path, line, state, output, q) -> dict:
-    mass, damping, stiffness = state[3], state[4], state[5]
-    force = np.hstack([state[6], state[7]])
+    mass, damping, stiffness = state[3:6]
+    force = np.hstack(state[6:])
     try:
         solved = np.linalg.solve(mass, np.hstack([stiffness, damping, force]))
     except np.linalg.LinAlgError:
         raise FormatError(
             path, line, expected="a mass matrix that can be inverted", found="a singular one"
         ) from None
-    rates = np.hstack([np.zeros((q, q)), np.eye(q)])
+    rates = np.eye(q, 2 * q, k=q)
     return {
         "A": np.vstack([rates, -solved[:, : 2 * q]]),
         "B": np.vstack([np.zeros_like(force), solved[:, 2 * q :]]),
         "C": np.hstack([output[5], output[4]]),
-        "D": np.hstack([output[6], output[7]]),
-        "point": np.concatenate([state[2][:, 0], state[1][:, 0]]),
-        "derivative": np.concatenate([state[1][:, 0], state[0][:, 0]]),
-        "output": output[0][:, 0],
+        "D": np.hstack(output[6:]),
+        "state_point": np.concatenate([state[2][:, 0], state[1][:, 0]]),
+        "state_derivative": np.concatenate([state[1][:, 0], state[0][:, 0]]),
+        "output_point": tuple(output[0][:, 0]),
         "jacobians": {"M": mass, "C": damping, "K": stiffness, "F": state[6], "Fd": state[7]},
     }
 
@@ -228,29 +224,22 @@ def _linearisation(path, model, names, title, speed, q) -> Linearisation:
     inputs = names["controls"] + names["winds"]
     turns = ["blade" in name.lower() for name in dofs]
     return Linearisation(
-        A=model["A"],
-        B=model["B"],
-        C=model["C"],
-        D=model["D"],
+        **model,
         state_names=dofs + tuple(f"First time derivative of {name}" for name in dofs),
         input_names=tuple(name for name, _ in inputs),
         output_names=tuple(name for name, _ in names["outputs"]),
-        state_point=model["point"],
         input_point=tuple(value for _, value in inputs),
-        output_point=tuple(model["output"]),
         state_rotating=np.array(turns * 2),
         input_rotating=np.array(["pitch of blade" in name for name, _ in inputs]),
         output_rotating=np.array([False] * len(names["outputs"])),
         state_order=np.array([2] * (2 * q)),
         state_dof=tuple(state_dof(name) for name in dofs) * 2,
         state_rate=np.array([False] * q + [True] * q),
-        state_derivative=model["derivative"],
         azimuth=float(np.radians(number(title[1]) - number(title[2]))) % (2 * np.pi),
         rotor_speed=speed,
         wind_speed=_wind_speed(names),
         modules=("FAST v7",),
         source=str(path),
-        jacobians=model["jacobians"],
     )
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Container, Sequence
 from dataclasses import dataclass, field
 from difflib import SequenceMatcher
 from functools import lru_cache
@@ -58,6 +58,20 @@ def is_rule(line: str) -> bool:
     )
 
 
+def plain_numbers(line: str) -> list[float]:
+    """Return the numbers of a line that has nothing else, else none."""
+    try:
+        return numbers(line)
+    except ValueError:
+        return []
+
+
+def heading_index(lines: Sequence[str], column: str) -> int | None:
+    """Return the index of the first line whose first word is `column` in any case, or None."""
+    wanted = [column.lower()]
+    return next((i for i, line in enumerate(lines) if line.lower().split()[:1] == wanted), None)
+
+
 @dataclass
 class InputFile:
     """One OpenFAST-style input file, its values found by name.
@@ -73,6 +87,11 @@ class InputFile:
     repeated: dict[str, int] = field(default_factory=dict)
     renamed: dict[int, str] = field(default_factory=dict)  # by line, names from the position
     notes: list[Problem] = field(default_factory=list)
+
+    @property
+    def title(self) -> str:
+        """The second line of the file."""
+        return self.lines[1].strip() if len(self.lines) > 1 else ""
 
     def has(self, name: str) -> bool:
         """Return whether the file gives a value under this name."""
@@ -91,6 +110,17 @@ class InputFile:
                 self.path, expected=f"a line with the value of {name}", found="none", hint=hint
             )
         return self.entries[name.lower()][0]
+
+    def error(
+        self, name: str, expected: str, found: str | None = None, hint: str = ""
+    ) -> FormatError:
+        """Return an error at the line of a name; `found` is by default its value as written."""
+        found = self.text(name) if found is None else found
+        return FormatError(self.path, self.line(name), expected, found, hint)
+
+    def note(self, name: str, text: str) -> Problem:
+        """Return a note at the line of a name."""
+        return Problem(text, self.path, self.line(name))
 
     def values(self, name: str) -> list[str]:
         """Return the value tokens before a name; raise FormatError if it is given two values."""
@@ -112,9 +142,7 @@ class InputFile:
             return default
         values = self.values(name)
         if not values:
-            raise FormatError(
-                self.path, self.line(name), expected=f"a value before {name}", found="none"
-            )
+            raise self.error(name, f"a value before {name}", "none")
         return unquote(values[0])
 
     def file(self, name: str) -> Path:
@@ -122,13 +150,11 @@ class InputFile:
         text = self.text(name)
         path = find_file(self.path.parent, text)
         if path is None:
-            raise FormatError(
-                self.path,
-                self.line(name),
-                expected=f"an existing file for {name}",
-                found=text,
-                hint=f"Looked for {self.path.parent / text}; "
-                f"paths are relative to {self.path.name}",
+            raise self.error(
+                name,
+                f"an existing file for {name}",
+                text,
+                f"Looked for {self.path.parent / text}; paths are relative to {self.path.name}",
             )
         return path
 
@@ -139,7 +165,7 @@ class InputFile:
         for line in range(first, first + int(self.positive(count))):
             cells = tokens(self.lines[line - 1]) if line <= len(self.lines) else []
             text = unquote(cells[0]) if cells else ""
-            path = find_file(self.path.parent, text) if text else None
+            path = find_file(self.path.parent, text)
             if path is None:
                 raise FormatError(self.path, line, f"an existing file for {name}", text)
             out.append(path)
@@ -147,7 +173,7 @@ class InputFile:
 
     def optional_file(self, name: str) -> Path | None:
         """Return the file that a name gives; None when the name or the file is missing."""
-        return find_file(self.path.parent, self.text(name)) if self.text(name, "") else None
+        return find_file(self.path.parent, self.text(name, ""))
 
     def is_default(self, name: str) -> bool:
         """Return whether a name is absent or its value is DEFAULT."""
@@ -156,13 +182,10 @@ class InputFile:
     def _typed(self, name, default, convert, expected):
         if default is not _MISSING and self.is_default(name):
             return default
-        text = self.text(name)
         try:
-            return convert(text)
-        except (ValueError, KeyError):
-            raise FormatError(
-                self.path, self.line(name), expected=f"{expected} for {name}", found=text
-            ) from None
+            return convert(self.text(name))
+        except ValueError:
+            raise self.error(name, f"{expected} for {name}") from None
 
     def number(self, name: str, default=_MISSING) -> float:
         """Return a value as a finite number; `default` replaces an absent name or DEFAULT."""
@@ -190,6 +213,16 @@ class InputFile:
 
         return self._typed(name, default, convert, "a whole number")
 
+    def choice(self, name: str, allowed: Container[int], expected: str, default=_MISSING) -> int:
+        """Return the value of a name as one of the whole numbers that `expected` describes."""
+        if (value := self.integer(name, default)) not in allowed:
+            raise self.error(name, expected, str(value))
+        return value
+
+    def vector(self, *names: str) -> np.ndarray:
+        """Return the values of several names as numbers."""
+        return np.array([self.number(name) for name in names])
+
     def flag(self, name: str, default=_MISSING) -> bool:
         """Return the value of a name as True or False."""
         return self._typed(name, default, _flag, "True or False")
@@ -204,11 +237,7 @@ class InputFile:
         below = enumerate([*self.lines[first:], *["end of file"] * rows], first + 1)
         filled = [(i, text) for i, text in below if text.strip() and not is_comment(text)]
         lines = [(first, self.lines[first - 1]), *filled[: rows - 1]]
-        for _, line in lines[1:]:
-            try:
-                out.append(numbers(" ".join(tokens(line)[:columns])))
-            except ValueError:
-                out.append([])
+        out += [plain_numbers(" ".join(tokens(line)[:columns])) for _, line in lines[1:]]
         for k, (row, (i, line)) in enumerate(zip(out, lines, strict=True), start=1):
             if len(row) != columns:
                 raise FormatError(self.path, i, f"{columns} numbers (row {k} of {name})", line)
@@ -234,20 +263,11 @@ class InputFile:
         """
         if count:
             rows = self.integer(count)
-            start = self.line(count)
-        else:
-            start = next(
-                (
-                    i
-                    for i, ln in enumerate(self.lines)
-                    if ln.split()[:1] and ln.split()[0].lower() == header.lower()
-                ),
-                -1,
+        start = self.line(count) if count else heading_index(self.lines, header)
+        if start is None:
+            raise FormatError(
+                self.path, expected=f"a table whose first column is {header}", found="none"
             )
-            if start < 0:
-                raise FormatError(
-                    self.path, expected=f"a table whose first column is {header}", found="none"
-                )
         if rows is None or rows < 0:
             raise FormatError(self.path, start, expected=f"{count} of at least 0", found=str(rows))
         table = _table(self, start, rows, count or header)
@@ -270,44 +290,46 @@ class InputTable:
     def __len__(self) -> int:
         return len(self.rows)
 
+    def error(self, row: int, expected: str, found: str, hint: str = "") -> FormatError:
+        """Return an error at the line of a row; it has no line if the table is empty."""
+        line = self.numbers_of_lines[row] if self.rows else None
+        return FormatError(self.path, line, expected, found, hint)
+
+    def row(self, index: int) -> InputTable:
+        """Return one row as a table of its own."""
+        return InputTable(
+            self.path, self.columns, [self.rows[index]], [self.numbers_of_lines[index]]
+        )
+
     def column(self, name: str) -> list[str]:
         """Return the tokens of a column; raise FormatError when the table lacks it."""
         if not self.columns and not self.rows:
             return []
         lower = [c.lower() for c in self.columns]
         if name.lower() not in lower:
-            at = self.numbers_of_lines[0] if self.numbers_of_lines else None
-            raise FormatError(
-                self.path, at, expected=f"a table with column {name}", found=" ".join(self.columns)
-            )
+            raise self.error(0, f"a table with column {name}", " ".join(self.columns))
         j = lower.index(name.lower())
-        for row, line in zip(self.rows, self.numbers_of_lines, strict=True):
+        for k, row in enumerate(self.rows):
             if len(row) <= j:
-                raise FormatError(
-                    self.path, line, expected=f"a value for column {name}", found=" ".join(row)
-                )
+                raise self.error(k, f"a value for column {name}", " ".join(row))
         return [unquote(row[j]) for row in self.rows]
 
     def numbers(self, name: str) -> np.ndarray:
         """Return a column as numbers."""
         out = []
-        for token, line in zip(self.column(name), self.numbers_of_lines, strict=True):
+        for k, token in enumerate(self.column(name)):
             try:
                 out.append(number(token))
             except ValueError:
-                raise FormatError(
-                    self.path, line, expected=f"a number in column {name}", found=token
-                ) from None
+                raise self.error(k, f"a number in column {name}", token) from None
         return np.array(out)
 
     def integers(self, name: str) -> np.ndarray:
         """Return a column as whole numbers."""
         values = self.numbers(name)
-        for value, line in zip(values, self.numbers_of_lines, strict=True):
+        for k, value in enumerate(values):
             if value != int(value):
-                raise FormatError(
-                    self.path, line, expected=f"a whole number in column {name}", found=str(value)
-                )
+                raise self.error(k, f"a whole number in column {name}", str(value))
         return values.astype(int)
 
 
@@ -455,23 +477,22 @@ def named_value(parts: list[str]) -> tuple[list[str], str] | None:
 
 def _table(source: InputFile, start: int, rows: int, what: str) -> InputTable:
     """Read header, units and rows of a table that begins at or below line index `start`."""
-    i = start
-    while i < len(source.lines) and (not source.lines[i].strip() or is_rule(source.lines[i])):
-        if rows == 0 and source.lines[i].strip() and not is_comment(source.lines[i]):
-            return InputTable(
-                source.path, [], [], []
-            )  # no header between the count and the next rule
+    lines, i = source.lines, start
+    while i < len(lines) and (not lines[i].strip() or is_rule(lines[i])):
+        if rows == 0 and lines[i].strip() and not is_comment(lines[i]):
+            # no header between the count and the next rule
+            return InputTable(source.path, [], [], [])
         i += 1
-    columns = source.lines[i].split() if i < len(source.lines) else []
+    columns = lines[i].split() if i < len(lines) else []
     i += 1
-    if i < len(source.lines) and source.lines[i].lstrip().startswith("("):
+    if i < len(lines) and lines[i].lstrip().startswith("("):
         i += 1
     found: list[list[str]] = []
     where = []
     while len(found) < rows:
-        line = source.lines[i] if i < len(source.lines) else "---"
+        line = lines[i] if i < len(lines) else "---"
         if is_rule(line) and not is_comment(line):
-            line_number = min(i + 1, len(source.lines))
+            line_number = min(i + 1, len(lines))
             raise FormatError(
                 source.path,
                 line_number,
@@ -533,10 +554,7 @@ def gives(*names: str) -> Callable[[Path, bytes], bool]:
 
 def _describe(source: InputFile) -> list[tuple[str, str]]:
     given = [name for _, values, name in source.entries.values() if values]
-    return [
-        ("title", source.lines[1].strip() if len(source.lines) > 1 else ""),
-        ("names", ", ".join(given[:20])),
-    ]
+    return [("title", source.title), ("names", ", ".join(given[:20]))]
 
 
 OPENFAST_INPUT = Format(

@@ -106,25 +106,31 @@ def read_linearisation(path: str | Path) -> Linearisation:
             path, 1, expected="'Linearized model: ...' of an OpenFAST .lin file", found=lines[0]
         )
     counts = {name: _count(path, lines, label) for name, label in _COUNTS.items()}
-    states = _signals(path, lines, "Order of continuous states:", counts["states"])
-    inputs = _signals(path, lines, "Order of inputs:", counts["inputs"])
-    outputs = _signals(path, lines, "Order of outputs:", counts["outputs"])
+    states, state_point, state_rotating, orders = _signals(
+        path, lines, "Order of continuous states:", counts["states"]
+    )
+    inputs, input_point, input_rotating, _ = _signals(
+        path, lines, "Order of inputs:", counts["inputs"]
+    )
+    outputs, output_point, output_rotating, _ = _signals(
+        path, lines, "Order of outputs:", counts["outputs"]
+    )
     matrices = _checked(path, lines, _matrices(path, lines), counts)
     has_wind = any(map(WIND_SPEED.search, lines[:60]))
     return Linearisation(
         **{name: matrices.pop(name) for name in _SHAPES},
-        state_names=states[0],
-        input_names=inputs[0],
-        output_names=outputs[0],
-        state_point=np.array([p if np.isscalar(p) else p[0] for p in states[1]]),
-        input_point=inputs[1],
-        output_point=outputs[1],
-        state_rotating=np.array(states[2]),
-        input_rotating=np.array(inputs[2]),
-        output_rotating=np.array(outputs[2]),
-        state_order=np.array(_orders(path, states)),
-        state_dof=tuple(state_dof(name) for name in states[0]),
-        state_rate=np.array([RATE in name for name in states[0]]),
+        state_names=states,
+        input_names=inputs,
+        output_names=outputs,
+        state_point=np.array([p if np.isscalar(p) else p[0] for p in state_point]),
+        input_point=input_point,
+        output_point=output_point,
+        state_rotating=np.array(state_rotating),
+        input_rotating=np.array(input_rotating),
+        output_rotating=np.array(output_rotating),
+        state_order=np.array(_orders(path, states, orders)),
+        state_dof=tuple(state_dof(name) for name in states),
+        state_rate=np.array([RATE in name for name in states]),
         state_derivative=_derivatives(path, lines, counts["states"]),
         azimuth=_header(path, lines, "Azimuth:"),
         rotor_speed=_header(path, lines, "Rotor Speed:"),
@@ -222,8 +228,8 @@ def _modules(lines: list[str]) -> tuple[str, ...]:
 
 def _signals(
     path: Path, lines: list[str], title: str, count: int
-) -> tuple[tuple, tuple, list, list]:
-    """Return names, operating points, rotating-frame flags and derivative orders."""
+) -> tuple[tuple, tuple, list, Sequence[str]]:
+    """Return names, operating points, rotating-frame flags and derivative orders, if any."""
     if count == 0:
         return (), (), [], []
     start = next((i for i, line in enumerate(lines) if line.strip() == title), None)
@@ -239,7 +245,7 @@ def _signals(
                 path, first + k, expected=f"row {k + 1} of {count} under '{title}'", found=line
             )
     _, points, rotating, names = zip(*found, strict=True)
-    orders: Sequence[str | None] = [None] * count
+    orders: Sequence[str] = ()
     if "Derivative Order" in heading:
         parts = [name.split(None, 1) for name in names]
         for k, part in enumerate(parts):
@@ -252,7 +258,7 @@ def _signals(
         tuple(name.strip() for name in names),
         tuple(_point(path, first + k, point) for k, point in enumerate(points)),
         [flag == "T" for flag in rotating],
-        list(orders),
+        orders,
     )
 
 
@@ -287,16 +293,16 @@ def _point(path: Path, line: int, text: str) -> float | tuple[float, ...]:
     return values[0] if len(values) == 1 else tuple(values)
 
 
-def _orders(path: Path, states: tuple) -> list[int]:
+def _orders(path: Path, names: Sequence[str], orders: Sequence[str]) -> list[int]:
     """Return the derivative order of each state.
 
     Without a column of it, 2 for a position and its rate, else 1.
     """
-    names, _, _, orders = states
-    if orders and orders[0] is not None:
-        if any(order not in ("0", "1", "2") for order in orders):
-            bad = next(order for order in orders if order not in ("0", "1", "2"))
-            raise FormatError(path, expected="a derivative order 1 or 2 for each state", found=bad)
+    if orders:
+        for order in orders:
+            if order not in ("0", "1", "2"):
+                expected = "a derivative order 1 or 2 for each state"
+                raise FormatError(path, expected=expected, found=order)
         return [int(order) for order in orders]
     plain = [_ABBREVIATION.sub("", name.split(",")[0]) for name in names]
     rates = {name.replace(RATE, "") for name in plain if RATE in name}

@@ -17,6 +17,7 @@ import numpy as np
 from fowtio.atomic import atomic_file, write_file
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.format import head_lines
+from fowtio.formats.openfast.input import heading_index
 from fowtio.formats.text import number_table, numbers, read_bytes, read_lines
 from fowtio.formats.timeseries import TimeSeries, checked_series, series_format
 
@@ -70,6 +71,12 @@ class _Buffer:
     def one(self, kind: str, what: str):
         return self.take(kind, 1, what)[0]
 
+    def finite_pair(self, what: str) -> np.ndarray:
+        values = self.take("<f8", 2, what)
+        if not np.all(np.isfinite(values)):
+            raise FormatError(self.path, expected=f"finite {what}", found="NaN or infinity")
+        return values
+
     def text(self, length: int, what: str) -> str:
         return self.take("<u1", length, what).tobytes().decode("latin-1").strip()
 
@@ -88,15 +95,11 @@ def _read_binary(path: Path, content: bytes) -> TimeSeries:
             found=f"{channels} channels, {samples} steps",
         )
     if form == _WITH_TIME:
-        time_scale, time_offset = _finite(
-            path, buffer.take("<f8", 2, "time scale and offset"), "time scale and offset"
-        )
+        time_scale, time_offset = buffer.finite_pair("time scale and offset")
         if time_scale == 0:
             raise FormatError(path, expected="a time scale other than zero", found="0")
     else:
-        time_start, time_step = _finite(
-            path, buffer.take("<f8", 2, "first time and time step"), "first time and time step"
-        )
+        time_start, time_step = buffer.finite_pair("first time and time step")
     if form != _UNCOMPRESSED:
         with np.errstate(invalid="ignore"):  # NaN is refused below
             slope = buffer.take("<f4", channels, "channel slopes").astype(float)
@@ -105,12 +108,10 @@ def _read_binary(path: Path, content: bytes) -> TimeSeries:
     names = [buffer.text(width, "channel names") for _ in range(channels + 1)]
     units = [buffer.text(width, "channel units").strip("()[]") for _ in range(channels + 1)]
     if form == _WITH_TIME:
-        packed_time = buffer.take("<i4", samples, "packed time")
+        time = (buffer.take("<i4", samples, "packed time") - time_offset) / time_scale
     kind = "<f8" if form == _UNCOMPRESSED else "<i2"
     packed = buffer.take(kind, samples * channels, "channel data").reshape(samples, channels)
-    if form == _WITH_TIME:
-        time = (packed_time - time_offset) / time_scale
-    else:
+    if form != _WITH_TIME:  # only now is the number of samples known to fit the file
         time = time_start + time_step * np.arange(samples)
     if form != _UNCOMPRESSED:
         if np.any(slope == 0) or not np.all(np.isfinite([slope, offset])):
@@ -126,22 +127,9 @@ def _read_binary(path: Path, content: bytes) -> TimeSeries:
     return replace(series, trailing_bytes=len(content) - buffer.at)
 
 
-def _finite(path: Path, values: np.ndarray, what: str) -> np.ndarray:
-    if not np.all(np.isfinite(values)):
-        raise FormatError(path, expected=f"finite {what}", found="NaN or infinity")
-    return values
-
-
 def _read_text(path: Path) -> TimeSeries:
     lines = read_lines(path)
-    head = next(
-        (
-            i
-            for i, line in enumerate(lines[:50])
-            if line.split()[:1] and line.split()[0].lower() == "time"
-        ),
-        None,
-    )
+    head = heading_index(lines[:50], "Time")
     if head is None or head + 1 >= len(lines):
         raise FormatError(
             path,
@@ -190,8 +178,7 @@ def write_outb(series: TimeSeries, path: str | Path) -> Path:
     ModelError
         No form of the format fits.
     """
-    write_file(path, outb_bytes(series))
-    return Path(path)
+    return write_file(path, outb_bytes(series))
 
 
 def outb_bytes(series: TimeSeries) -> bytes:
@@ -209,23 +196,21 @@ def outb_bytes(series: TimeSeries) -> bytes:
     even = _even(series.time)
     slope, offset, packed = _packed(series.data)
     exact = np.all(
-        np.abs((packed - offset) / slope - series.data) <= 0.51 * _resolution(series.data), axis=0
+        np.abs((packed - offset) / slope - series.data) <= 0.51 * _resolution(series.data)
     )
-    form = (4 if width > SHORT_NAME else 2) if even and exact.all() else 3 if even else 1
-    if form in (1, 3) and (width > SHORT_NAME or (form == 1 and not exact.all())):
+    form = (4 if width > SHORT_NAME else 2) if even and exact else 3 if even else 1
+    if form in (1, 3) and (width > SHORT_NAME or (form == 1 and not exact)):
         raise ModelError(
             "no form of .outb takes names of more than 10 characters together with varying time"
             " steps, nor with a range far below the mean; write .csv, .nc or .out"
         )
-    width = max(width, SHORT_NAME) if form == 4 else SHORT_NAME
+    width = max(width, SHORT_NAME)
     count, channels = series.data.shape
     out = [np.int16(form).tobytes()] + ([np.int16(width).tobytes()] if form == 4 else [])
     out.append(np.array([channels, count], dtype="<i4").tobytes())
-    scale, start, time = _packed_time(series.time) if form == 1 else (None, None, None)
     step = (series.time[-1] - series.time[0]) / (count - 1) if count > 1 else 1.0
-    out.append(
-        np.array([scale, start] if form == 1 else [series.time[0], step], dtype="<f8").tobytes()
-    )
+    *timing, time = _packed_time(series.time) if form == 1 else (series.time[0], step, None)
+    out.append(np.array(timing, dtype="<f8").tobytes())
     if form != 3:
         out += [slope.astype("<f4").tobytes(), offset.astype("<f4").tobytes()]
     text = series.description.encode("latin-1", "replace")
@@ -326,14 +311,7 @@ def _recognises(path, head: bytes) -> bool:
         )
         return 0 < channels < 100_000 and steps > 0
     lines = head_lines(head)
-    at = next(
-        (
-            i
-            for i, line in enumerate(lines[:50])
-            if line.split()[:1] and line.split()[0].lower() == "time"
-        ),
-        None,
-    )
+    at = heading_index(lines[:50], "Time")
     if at is None or at + 1 >= len(lines) or len(_columns(lines[at])) < 2:
         return False
     units = _columns(lines[at + 1])

@@ -9,8 +9,9 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError
+from fowtio.formats.openfast.input import plain_numbers
 from fowtio.formats.openfast.turbsim import WindField
-from fowtio.formats.text import is_number, number, numbers, read_bytes, read_lines
+from fowtio.formats.text import is_number, number, read_bytes, read_lines
 
 _BLADED_HEADER = struct.Struct("<2hi24x3fif20x2i24x")
 _NUMBER = r"([-+]?[\d.]+(?:e[-+]?\d+)?)"
@@ -26,10 +27,7 @@ def read_uniform_wind(path: Path) -> np.ndarray:
     for line, text in enumerate(read_lines(path), start=1):
         if not (cells := re.split("[!#%]", text)[0].strip()):
             continue
-        try:
-            row = numbers(cells)
-        except ValueError:
-            row = []
+        row = plain_numbers(cells)
         if len(row) < 8 or (rows and row[0] < rows[-1][0]):
             raise FormatError(path, line, "8 or 9 numbers, the first an ascending time", cells)
         rows.append([*row, 0.0][:9])

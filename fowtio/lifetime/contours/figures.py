@@ -21,8 +21,6 @@ from fowtio.report.chart import (
     Axis,
     Chart,
     Curve,
-    Panel,
-    Plot,
     line_style,
     linear_axis,
     single_panel,
@@ -99,8 +97,8 @@ def _quantiles(fitted: RecordFit) -> Drawing:
             Curve(x=model, y=data, label="record"),
         ]
         x = Axis(low=ends[0], high=ends[1], label=f"Distribution [{unit}]")
-        plots = [Plot(curves=curves, y=linear_axis(ends, zero=False), height=170)]
-        panels.append(Panel(title=name, x=x, plots=plots))
+        y = linear_axis(ends, zero=False)
+        panels.append(single_panel(name, curves, x, y, height=170))
     caption = (
         "Quantiles of the record (vertical axis) against those of the fit. Conditional variables"
         " are mapped to standard normal ones by the Rosenblatt transformation."

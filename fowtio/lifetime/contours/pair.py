@@ -43,13 +43,7 @@ class PairStudy:
 
 
 def pair_study(
-    record: Metocean,
-    names: tuple[str, str],
-    return_period: float = 50.0,
-    *,
-    wind: str = "exponentiated",
-    method: str = "likelihood",
-    seed: int = 1,
+    record: Metocean, names: tuple[str, str], return_period: float, *, wind: str, method: str
 ) -> PairStudy:
     """Contours of two quantities of a record, by three methods.
 
@@ -79,7 +73,7 @@ def pair_study(
         "iform": lambda: iform_contour(distribution, beta, 181),
         "highest_density": lambda: highest_density_contour(distribution, probability),
         "direct_sampling": lambda: sampled_contour(
-            distribution, probability, np.random.default_rng(seed)
+            distribution, probability, np.random.default_rng(1)
         ),
     }
     notes = [f"β = {beta:.4g} for {return_period:g} years of {hours:g}-hour sea states."]

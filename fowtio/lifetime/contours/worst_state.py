@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 import numpy as np
 
@@ -12,7 +12,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.errors import ModelError
 from fowtio.lifetime.isolines import hub_wind_range, site_reliability_index
-from fowtio.lifetime.load_cases import site_settings
+from fowtio.lifetime.load_cases import in_direction, site_settings
 from fowtio.results.checks import all_alerts
 from fowtio.study.building.model import build
 from fowtio.study.site import Site
@@ -102,12 +102,11 @@ def find_worst_state(
         entries = [entry for state in states.reshape(-1, 3) for entry in _entries(state, site)]
         assembly = assembly.with_cases(entries)
         loads = _statistics(assembly, channel)
-        extremes = loads.largest[:, 0].reshape(len(speeds), around, -1)
-        direction = np.abs(extremes).argmax(axis=-1, keepdims=True)
-        largest = np.take_along_axis(extremes, direction, axis=-1)[..., 0]
-        best = np.abs(largest).argmax(axis=1)
-        better = np.abs(largest[rows, best]) > np.abs(value)
-        value = np.where(better, largest[rows, best], value)
+        extremes = loads.largest.reshape(len(speeds), -1)  # all directions of all states
+        index = np.abs(extremes).argmax(axis=1)
+        largest, best = extremes[rows, index], index // len(site.directions)
+        better = np.abs(largest) > np.abs(value)
+        value = np.where(better, largest, value)
         worst[better] = states[rows, best][better]
         centre, half = np.where(better, angles[rows, best], centre), half * 2 / around
     top = int(np.abs(value).argmax())
@@ -147,13 +146,5 @@ def _entries(state: np.ndarray, site: Site) -> list[LoadCase]:
     sea = SeaState(
         significant_height=height, peak_period=max(period, SHORTEST_PERIOD), gamma=site.gamma
     )
-    return [
-        LoadCase(
-            name="contour",
-            wind_speed=speed,
-            turbulence=site.turbulence,
-            sea=replace(sea, heading=float(np.angle(np.exp(1j * (wind + misalignment))))),
-            wind_heading=wind,
-        )
-        for misalignment, _, wind in site.directions
-    ]
+    case = LoadCase(name="contour", wind_speed=speed, turbulence=site.turbulence, sea=sea)
+    return [in_direction(case, case.name, *direction) for direction in site.directions]

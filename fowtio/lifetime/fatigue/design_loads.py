@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import NamedTuple
 
 import numpy as np
 
@@ -18,6 +20,15 @@ from model.loads.statistics import ESTIMATES
 from model.turbine.structure.kinematics import ROOT_CHANNELS
 
 EXTRAPOLATION_FACTOR = 1.25  # IEC 61400-1, 7.6.2
+
+
+class Extreme(NamedTuple):
+    """The design extreme of a channel, with its safety factor and where it occurs."""
+
+    value: float
+    safety: float
+    design_case: str
+    case: LoadCase
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -61,6 +72,20 @@ class DesignLoads:
         """Indices (c,) of the design load cases with the largest extremes."""
         return np.abs(self.extreme).argmax(axis=0)
 
+    @cached_property
+    def governing_extremes(self) -> dict[str, Extreme]:
+        """The largest extreme of each channel that has one."""
+        return {
+            self.channels[k]: Extreme(
+                self.extreme[row, k],
+                self.safety[row, k],
+                self.design_cases[row],
+                self.cases[row][k],
+            )
+            for k, row in enumerate(self.governing if self.design_cases else ())
+            if self.extreme[row, k]
+        }
+
 
 def design_loads(
     loads: LoadTable,
@@ -86,7 +111,7 @@ def design_loads(
         On the mean and on the dynamic part of tensions in normal design situations.
     """
     exponent = wohler_exponents(loads.statistics.names)
-    hours = np.array([case.hours for case in loads.cases])
+
     damage = loads.relative_damage
     total = damage.sum(axis=0)
     names = dict.fromkeys(s.design_case for s in loads.cases if s.safety > 0)
@@ -99,10 +124,11 @@ def design_loads(
         factor = EXTRAPOLATION_FACTOR if from_site else max(s.safety for s in running.cases)
         extremes, factors, cases = rows[EXTRAPOLATED]
         for k in roots:
-            value, case = _extrapolated(running, k, return_period)
+            tails = (_tail(running, k, return_period, sign) for sign in (1, -1))
+            value, case = max(tails, key=lambda tail: abs(tail[0]))
             extremes[k], factors[k], cases[k] = factor * value, factor, case
     values = list(zip(*rows.values(), strict=True)) or [np.zeros((0, len(exponent)))] * 3
-    equivalent = (total / max(hours.sum(), 1e-300)) ** (1 / exponent)
+    equivalent = (total / max(loads.hours.sum(), 1e-300)) ** (1 / exponent)
     fraction = damage / np.maximum(total, 1e-300)
     errors = loads.statistics.standard_error[..., ESTIMATES.index("equivalent")]
     relative_errors = errors / np.maximum(loads.statistics.equivalent, 1e-300)
@@ -143,16 +169,11 @@ def _is_extrapolated(case: LoadCase, from_site: bool) -> bool:
 def _covers(running: LoadTable, return_period: float) -> bool:
     """Whether load cases with hours come more than once in the return period."""
     once = running.settings.duration / 3600 / return_period
-    return sum(case.hours for case in running.cases) > once
-
-
-def _extrapolated(loads: LoadTable, k: int, return_period: float) -> tuple[float, LoadCase]:
-    """Return the value of a channel farthest from zero, and the load case that contributes most."""
-    tails = (_tail(loads, k, return_period, sign) for sign in (1, -1))
-    return max(tails, key=lambda tail: abs(tail[0]))
+    return sum(running.hours) > once
 
 
 def _tail(loads: LoadTable, k: int, return_period: float, sign: int) -> tuple[float, LoadCase]:
+    """Return the long-term extreme of one sign, and the load case that contributes most."""
     mean, nonlinearity = loads.statistics.mean[:, k], loads.statistics.nonlinearity[:, k]
     # The tail is that of the random part, shifted by what harmonics add to the expected extreme.
     shift = loads.statistics.periodic_extremes[:, k, int(sign < 0)]
@@ -173,7 +194,7 @@ def _extremes(
     worst = np.abs(factored).argmax(axis=0)
     columns = np.arange(len(worst))
     extreme, plain = factored[worst, columns], loads.statistics.largest[worst, columns]
-    safety = np.where(plain != 0, extreme / np.where(plain != 0, plain, 1.0), 1.0)
+    safety = np.divide(extreme, plain, out=np.ones_like(plain), where=plain != 0)
     return extreme, safety, [loads.cases[k] for k in worst]
 
 
@@ -183,14 +204,9 @@ def _factored(loads: LoadTable, mooring_factors: tuple[float, float]) -> np.ndar
     In normal design situations the mean and the dynamic part of a tension have factors of their
     own.
     """
-    safety = np.array([case.safety for case in loads.cases])[:, None]
-    factored = np.where(_is_load(loads), safety, 1.0) * loads.statistics.largest
+    found, safety = loads.statistics, np.array([[case.safety] for case in loads.cases])
+    factored = np.where(np.isin(found.units, LOAD_UNITS), safety, 1.0) * found.largest
     factors = np.array([intact_factors(case.safety, mooring_factors) for case in loads.cases])
-    tension = design_tension(loads.statistics.mean, loads.statistics.largest, factors.T[..., None])
-    moored = np.array([name.startswith(("T[", "T_a[")) for name in loads.statistics.names])
+    tension = design_tension(found.mean, found.largest, factors.T[..., None])
+    moored = [name.startswith(("T[", "T_a[")) for name in found.names]
     return np.where(moored, tension, factored)
-
-
-def _is_load(loads: LoadTable) -> np.ndarray:
-    """Whether each channel (c,) is a force or moment."""
-    return np.array([unit in LOAD_UNITS for unit in loads.statistics.units])

@@ -32,10 +32,7 @@ _FACTORS = (
 
 def governing_cases(study: LifetimeLoads) -> dict[str, LoadCase]:
     """Return the load cases with a design extreme or with most damage of a part, by name."""
-    design, found = study.design, []
-    if design.design_cases:
-        loaded = np.abs(design.extreme).max(axis=0)
-        found = [design.cases[r][k] for k, r in enumerate(design.governing) if loaded[k]]
+    found = [extreme.case for extreme in study.design.governing_extremes.values()]
     damages = [study.tower.by_case[:, study.worst]]
     damages += [each.damage.by_case[:, each.worst] for each in study.lines]
     found += [study.loads.cases[int(damage.argmax())] for damage in damages if damage.any()]

@@ -24,6 +24,11 @@ class MemberFatigue:
     damage: Damage
 
 
+def fatigue_life(damage: Damage, factor: float) -> float:
+    """Return the life [years] of the worst point, divided by the design fatigue factor."""
+    return min(float(damage.life.min()) / factor, MAX_SHOWN_LIFE)
+
+
 def member_fatigue(
     loads: LoadTable,
     probability: np.ndarray,
@@ -68,7 +73,7 @@ def member_fatigue(
             years=years,
         )
         if damage.total.any():
-            life = min(float(damage.life.min()) / factor, MAX_SHOWN_LIFE)
+            life = fatigue_life(damage, factor)
             check = replace(check, life=life, utilisation=max(check.utilisation, years / life))
         checks.append(check)
         damages.append(damage)

@@ -11,9 +11,10 @@ from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.lifetime.fatigue import tables
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
+from fowtio.lifetime.fatigue.members import fatigue_life
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
-from fowtio.lifetime.fatigue.verdicts import Criterion, fatigue_life, verdict_table
+from fowtio.lifetime.fatigue.verdicts import Criterion, verdict_table
 from fowtio.lifetime.hindcast.report import hindcast_data, hindcast_tables
 from fowtio.lifetime.load_cases import conditions_label, load_case_label
 from fowtio.lifetime.moorings import report as moorings
@@ -255,16 +256,14 @@ def _design(design: DesignLoads, k: int) -> dict:
         "equivalent_range_standard_error": design.equivalent_error[k],
         "wohler_exponent": design.exponent[k],
     }
-    if design.extreme[:, k].any():
-        row = design.governing[k]
-        case = design.cases[row][k]
+    if extreme := design.governing_extremes.get(design.channels[k]):
         out |= {
-            "extreme": design.extreme[row, k],
+            "extreme": extreme.value,
             "extreme_standard_error": design.extreme_error[k],
-            "design_case": design.design_cases[row],
-            "safety_factor": design.safety[row, k],
-            "load_case": case.name,
-            "conditions": conditions_label(case),
+            "design_case": extreme.design_case,
+            "safety_factor": extreme.safety,
+            "load_case": extreme.case.name,
+            "conditions": conditions_label(extreme.case),
             "extreme_by_design_case": {
                 name: value
                 for name, value in zip(design.design_cases, design.extreme[:, k], strict=True)

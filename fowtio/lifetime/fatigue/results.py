@@ -26,7 +26,7 @@ from fowtio.lifetime.interpolation.results import Interpolation
 from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import MooringChecks
-from fowtio.lifetime.moorings.settings import MooringSettings
+from fowtio.lifetime.moorings.settings import MooringSettings, require_positive
 from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.study.site import Site
 from model.describe import brief_repr
@@ -110,18 +110,9 @@ class FatigueSettings(MooringSettings):
             raise ModelError(f"the tolerance is {100 * self.tolerance:g} %, expected 0 to 100 %")
         if self.simulations < 0:
             raise ModelError(f"the number of simulations is {self.simulations}, expected 0 or more")
-        positive = (
-            "years",
-            "design_factor",
-            "concentration",
-            "member_concentration",
-            "member_strength",
-        )
-        for name in positive:
-            value = getattr(self, name)
-            if value is not None and not value > 0:
-                label = {"years": "life"}.get(name, name.replace("_", " "))
-                raise ModelError(f"the {label} is {value:g}; it must be positive")
+        require_positive("life", self.years)
+        for name in ("design_factor", "concentration", "member_concentration", "member_strength"):
+            require_positive(name, getattr(self, name))
         for label, size, limit in (
             ("tower diameter", self.section and self.section.diameter, MAX_TOWER_DIAMETER),
             ("tower wall", self.section and self.section.thickness, MAX_WALL),

@@ -40,10 +40,9 @@ def with_simulations(
     if not design.design_cases:
         raise ModelError("--simulate needs a load case with Safety above 0")
     governing = {
-        name: design.cases[row][k]
-        for k, (name, row) in enumerate(zip(design.channels, design.governing, strict=True))
-        if not (design.design_cases[row] == EXTRAPOLATED and name in ROOT_CHANNELS)
-        and design.extreme[row, k]
+        name: extreme.case
+        for name, extreme in design.governing_extremes.items()
+        if not (extreme.design_case == EXTRAPOLATED and name in ROOT_CHANNELS)
     }
     cases = list(dict.fromkeys(governing.values()))
     rows = solve_rows(loads.model, cases, loads.settings, ropes, work, simulations=count)
@@ -66,7 +65,7 @@ def with_simulations(
             moorings[index] = row.moorings
         nonlinear = row.simulated.select(linear.names)
         for k, name in enumerate(linear.names):
-            if name in governing and governing[name] == case:
+            if governing.get(name) is case:
                 both = linear.largest[index, k], nonlinear.largest[k]
                 extremes[name] = SimulatedExtreme(linear.units[k], case, *both)
     statistics = replace(linear, extreme=above, extreme_below=below)

@@ -49,6 +49,7 @@ from fowtio.study.building.model import build
 from fowtio.study.load_case_table import LoadCases
 from fowtio.study.site import Site
 from fowtio.study.study_file import Study
+from model.conventions import even_angles
 from model.dynamics.settings import Settings
 from model.loads.fatigue import RAINFLOW, TubeSection, moments_around, stress_rows
 from model.loads.lifetime import Damage, lifetime_damage
@@ -284,7 +285,7 @@ def tower_fatigue(loads: LoadTable, settings: FatigueSettings) -> TowerFatigue:
     if concentration is None:
         concentration = weld_concentration(section.thickness, section.diameter, section.thickness)
     factor = concentration * thickness_factor(curve, section.thickness)
-    angles = 2 * np.pi * np.arange(settings.points) / settings.points
+    angles = even_angles(settings.points)
     rows = stress_rows(section, angles)
     found = loads.statistics
     damage = _damage(

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
+from itertools import compress
 
 import numpy as np
 
@@ -11,9 +13,9 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
+from fowtio.lifetime.fatigue.members import fatigue_life
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
-from fowtio.lifetime.fatigue.verdicts import fatigue_life
 from fowtio.lifetime.load_cases import conditions_label, dominant_sea, operation_label, total_height
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import worst_by_line
@@ -28,11 +30,17 @@ from fowtio.report.quantities import (
     display_unit,
     dof_label,
 )
-from fowtio.report.table import ROW, Table, columns, table_of
+from fowtio.report.table import ROW, Table, columns, table_of, table_of_columns
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.loads.resultants import BASE_MOMENT
 
 MEGA = 1e-6
+
+
+def _display_units(units: Sequence[str]) -> tuple[tuple[str, ...], np.ndarray]:
+    """Return the units (c) of channels in reports, and the factors (c,) from SI."""
+    shown, factors = zip(*map(display_unit, units), strict=True)
+    return shown, np.array(factors)
 
 
 def basis_table(study: LifetimeLoads) -> Table:
@@ -121,34 +129,37 @@ def line_table(study: LifetimeLoads) -> Table:
 
 def case_table(study: LifetimeLoads) -> Table:
     """Return all load cases with the tower-base moment, its DEL and damage."""
-    loads, cases, k = study.loads, study.loads.cases, study.loads.statistics.index(BASE_MOMENT)
-    damage, options = study.tower.by_case[:, study.worst], loads.model.options
-    cells = {
-        "Load case": lambda i: cases[i].name,
-        "DLC": lambda i: cases[i].design_case,
-        "Wind speed [m/s:.2f]": lambda i: float(cases[i].wind_speed),
-        "Turbulence [%:.1f]": lambda i: (
-            100 * float(turbulence_intensity(cases[i], options)) if cases[i].wind_speed else None
-        ),
-        "Hs [m:.2f]": lambda i: total_height(cases[i]),
-        "Tp [s]": lambda i: dominant_sea(cases[i]).peak_period,
-        "Wave heading [deg:.0f]": lambda i: float(np.degrees(dominant_sea(cases[i]).heading)),
-        "Wind heading [deg:.0f]": lambda i: float(np.degrees(cases[i].wind_heading)),
-        "Turbine": lambda i: operation_label(cases[i]),
-        "Hours per year [:.2f]": lambda i: float(cases[i].hours),
-        "Mean moment [MN m:.2f]": lambda i: float(loads.statistics.mean[i, k] * MEGA),
-        "σ of moment [MN m:.2f]": lambda i: float(loads.statistics.std[i, k] * MEGA),
-        "DEL [MN m:.2f]": lambda i: float(loads.statistics.equivalent[i, k] * MEGA),
-        "Expected extreme [MN m:.2f]": lambda i: float(loads.statistics.largest[i, k] * MEGA),
+    loads, cases, found = study.loads, study.loads.cases, study.loads.statistics
+    k, seas = found.index(BASE_MOMENT), list(map(dominant_sea, cases))
+    cells: dict[str, Iterable] = {
+        "Load case": [case.name for case in cases],
+        "DLC": [case.design_case for case in cases],
+        "Wind speed [m/s:.2f]": [float(case.wind_speed) for case in cases],
+        "Turbulence [%:.1f]": [
+            100 * float(turbulence_intensity(case, loads.model.options))
+            if case.wind_speed
+            else None
+            for case in cases
+        ],
+        "Hs [m:.2f]": map(total_height, cases),
+        "Tp [s]": [sea.peak_period for sea in seas],
+        "Wave heading [deg:.0f]": np.degrees([sea.heading for sea in seas]),
+        "Wind heading [deg:.0f]": np.degrees([case.wind_heading for case in cases]),
+        "Turbine": map(operation_label, cases),
+        "Hours per year [:.2f]": loads.hours.astype(float),
+        "Mean moment [MN m:.2f]": found.mean[:, k] * MEGA,
+        "σ of moment [MN m:.2f]": found.std[:, k] * MEGA,
+        "DEL [MN m:.2f]": found.equivalent[:, k] * MEGA,
+        "Expected extreme [MN m:.2f]": found.largest[:, k] * MEGA,
     }
     if study.has_verdict:
-        cells["Damage [:.3e]"] = lambda i: float(damage[i])
+        cells["Damage [:.3e]"] = study.tower.by_case[:, study.worst]
     note = f"Tower-base moment. {WORST_DIRECTION} {del_note(loads.settings)}"
     if any(case.more_seas for case in cases):
         note += " Hs is that of all seas together; Tp and heading are those of the highest sea."
     if study.interpolation is not None:
         note += " These are the solved rows; their hours are weights that stand for all rows."
-    return table_of("states", "Load cases", range(len(cases)), cells, note)
+    return table_of_columns("states", "Load cases", cells, note)
 
 
 def failure_table(loads: LoadTable) -> Table:
@@ -166,99 +177,83 @@ def failure_table(loads: LoadTable) -> Table:
 def design_table(design: DesignLoads) -> Table:
     """Return DEL, design extreme and governing load case of every channel."""
 
-    def governing(value: Callable[[int, int], object]) -> Callable[[int], object]:
-        """Value at the governing design load case, None for a channel without extremes."""
-        return lambda k: value(design.governing[k], k) if design.extreme[:, k].any() else None
-
-    def shown(k: int, value: float) -> float:
-        return value * display_unit(design.units[k])[1]
-
-    cells: dict[str, Callable[[int], object]] = {
-        "Channel": lambda k: design.channels[k],
-        "Quantity": lambda k: channel_label(design.channels[k]),
-        "Unit": lambda k: display_unit(design.units[k])[0],
+    units, factors = _display_units(design.units)
+    is_load = np.isin(design.units, LOAD_UNITS)
+    cells: dict[str, Iterable] = {
+        "Channel": design.channels,
+        "Quantity": map(channel_label, design.channels),
+        "Unit": units,
     }
     if np.any(design.equivalent):
-        cells["Lifetime DEL"] = lambda k: (
-            shown(k, float(design.equivalent[k])) if design.units[k] in LOAD_UNITS else None
-        )
+        dels = design.equivalent * factors
+        cells["Lifetime DEL"] = [x if load else None for x, load in zip(dels, is_load, strict=True)]
     note = f"{WORST_DIRECTION} {DEL_NOTE}"
     if design.design_cases:
+        extremes = list(map(design.governing_extremes.get, design.channels))
         cells |= {
-            "Design extreme": governing(lambda row, k: shown(k, float(design.extreme[row, k]))),
-            "DLC": governing(lambda row, k: design.design_cases[row] or None),
-            "Safety factor [:.2f]": governing(lambda row, k: float(design.safety[row, k])),
-            "Governing load case": governing(lambda row, k: conditions_label(design.cases[row][k])),
+            "Design extreme": [e and e.value * f for e, f in zip(extremes, factors, strict=True)],
+            "DLC": [e and (e.design_case or None) for e in extremes],
+            "Safety factor [:.2f]": [e and e.safety for e in extremes],
+            "Governing load case": [e and conditions_label(e.case) for e in extremes],
         }
         note += (
             " Extremes are expected values in the duration of a load case, of loads times the"
             " partial safety factor; the blade root in DLC 1.1 has the value exceeded once in the"
             " return period."
         )
-    rows = [k for k, unit in enumerate(design.units) if design.design_cases or unit in LOAD_UNITS]
-    return table_of("design", "Design loads", rows, cells, note)
+    table = table_of_columns("design", "Design loads", cells, note)
+    return (
+        table if design.design_cases else replace(table, rows=tuple(compress(table.rows, is_load)))
+    )
 
 
 def simulated_table(study: LifetimeLoads) -> Table:
     """Return the linear and the nonlinear extreme of every channel in its governing load case."""
-    found = study.simulated
-    factor = {name: display_unit(extreme.unit)[1] for name, extreme in found.items()}
-    cells: dict[str, Callable[[str], object]] = {
-        "Channel": str,
-        "Unit": lambda name: display_unit(found[name].unit)[0],
-        "Linear": lambda name: factor[name] * found[name].linear,
-        "Nonlinear": lambda name: factor[name] * found[name].nonlinear,
-        "Load case": lambda name: found[name].case.name,
+    found = study.simulated.values()
+    units, factors = _display_units([extreme.unit for extreme in found])
+    cells: dict[str, Iterable] = {
+        "Channel": study.simulated,
+        "Unit": units,
+        "Linear": factors * [extreme.linear for extreme in found],
+        "Nonlinear": factors * [extreme.nonlinear for extreme in found],
+        "Load case": [extreme.case.name for extreme in found],
     }
     note = (
         "Without safety factors. The nonlinear extreme is the mean of"
         f" {counted(study.settings.simulations, 'record')}; that of one record scatters by about"
         " 8 % of its distance from the mean. Design loads and verdict take the larger value."
     )
-    return table_of("simulated", "Simulated extremes", found, cells, note)
+    return table_of_columns("simulated", "Simulated extremes", cells, note)
 
 
 def extremes_table(design: DesignLoads) -> Table:
     """Return the factored extremes of every channel in every design load case."""
 
-    def cell(row: int) -> Callable[[int], float | None]:
-        return lambda k: float(design.extreme[row, k] * display_unit(design.units[k])[1]) or None
-
-    cells = {
-        "Channel": lambda k: design.channels[k],
-        "Unit": lambda k: display_unit(design.units[k])[0],
-        **{
-            f"{f'DLC {name}' if name else 'Other load cases'} [{ROW}]": cell(row)
-            for row, name in enumerate(design.design_cases)
-        },
-    }
-    return table_of(
-        "extremes",
-        "Extremes by design load case",
-        range(len(design.channels)),
-        cells,
-        "Loads with the partial safety factors. DLC 1.1 of a site is for the blade root only.",
-    )
+    units, factors = _display_units(design.units)
+    cells: dict[str, Iterable] = {"Channel": design.channels, "Unit": units}
+    for name, extremes in zip(design.design_cases, design.extreme * factors, strict=True):
+        heading = f"DLC {name}" if name else "Other load cases"
+        cells[f"{heading} [{ROW}]"] = [value or None for value in extremes]
+    note = "Loads with the partial safety factors. DLC 1.1 of a site is for the blade root only."
+    return table_of_columns("extremes", "Extremes by design load case", cells, note)
 
 
 def ultimate_table(loads: UltimateLoads) -> Table:
     """Return the ultimate loads of all channels by several definitions."""
 
-    def load(values: np.ndarray) -> Callable[[int], float]:
-        return lambda k: float(values[k] * display_unit(loads.units[k])[1])
-
+    units, factors = _display_units(loads.units)
     years = f"{loads.return_period:g} years"
-    cells = {
-        "Channel": lambda k: loads.channels[k],
-        "Unit": lambda k: display_unit(loads.units[k])[0],
-        f"|μ| + σ [{ROW}]": load(loads.objective),
-        f"Expected largest [{ROW}]": load(loads.expected),
-        f"90 % fractile [{ROW}]": load(loads.fractile),
-        "Governing load case": lambda k: conditions_label(loads.governing[k]),
-        f"Once in {years}, all load cases [{ROW}]": load(loads.long_term),
-        f"Contour of {years} [{ROW}]": load(loads.contour),
-        f"Contour, 90 % [{ROW}]": load(loads.contour_fractile),
-        "State of the contour": lambda k: conditions_label(loads.contour_case[k]),
+    cells: dict[str, Iterable] = {
+        "Channel": loads.channels,
+        "Unit": units,
+        f"|μ| + σ [{ROW}]": loads.objective * factors,
+        f"Expected largest [{ROW}]": loads.expected * factors,
+        f"90 % fractile [{ROW}]": loads.fractile * factors,
+        "Governing load case": map(conditions_label, loads.governing),
+        f"Once in {years}, all load cases [{ROW}]": loads.long_term * factors,
+        f"Contour of {years} [{ROW}]": loads.contour * factors,
+        f"Contour, 90 % [{ROW}]": loads.contour_fractile * factors,
+        "State of the contour": map(conditions_label, loads.contour_case),
     }
     note = (
         "Largest in a load case's duration, with the sign of the mean; without safety factors (IEC"
@@ -268,4 +263,4 @@ def ultimate_table(loads: UltimateLoads) -> Table:
         " conservative."
     )
     title = "Ultimate loads by several definitions"
-    return table_of("ultimate", title, range(len(loads.channels)), cells, note)
+    return table_of_columns("ultimate", title, cells, note)

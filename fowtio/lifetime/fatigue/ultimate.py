@@ -60,37 +60,36 @@ def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> 
     return_period : float
         [years]
     """
-    extreme = np.take_along_axis(
-        life.statistics.mean, np.abs(life.statistics.mean).argmax(axis=0)[None], axis=0
-    )[0]
+    found = life.statistics
+    extreme = np.take_along_axis(found.mean, np.abs(found.mean).argmax(axis=0)[None], axis=0)[0]
     sign = np.where(extreme < 0, -1.0, 1.0)
 
     def expected(item: LoadTable) -> np.ndarray:
         return np.where(sign > 0, item.statistics.maximum, -item.statistics.minimum)
 
     def fractile(item: LoadTable) -> np.ndarray:
-        mean, rare = (
+        mean, standard = (
             sign * item.statistics.mean,
-            short_term_fractile(0.0, 1.0, item.statistics.rate, item.settings.duration, 0.9),
+            (0.0, 1.0, item.statistics.rate, item.settings.duration),
         )
-        rare = rare / expected_largest(0.0, 1.0, item.statistics.rate, item.settings.duration)
+        rare = short_term_fractile(*standard, 0.9) / expected_largest(*standard)
         return sign * (mean + rare * (expected(item) - mean)).max(axis=0)
 
     long_term = long_term_extreme(
-        sign * life.statistics.mean,
-        life.statistics.std,
-        life.statistics.rate,
+        sign * found.mean,
+        found.std,
+        found.rate,
         life.probability,
         return_period,
         life.settings.duration,
-        life.statistics.nonlinearity,
+        found.nonlinearity,
     )
     largest, largest_on_contour = expected(life), expected(severe)
     return UltimateLoads(
-        channels=life.statistics.names,
-        units=life.statistics.units,
+        channels=found.names,
+        units=found.units,
         return_period=return_period,
-        objective=sign * mean_plus_deviation(life.statistics.mean, life.statistics.std).max(axis=0),
+        objective=sign * mean_plus_deviation(found.mean, found.std).max(axis=0),
         expected=sign * largest.max(axis=0),
         fractile=fractile(life),
         governing=tuple(life.cases[k] for k in largest.argmax(axis=0)),

@@ -10,7 +10,7 @@ import numpy as np
 from fowtio.alerts import ATTENTION, FAILED, PASSED, SIGNS, VERDICTS, Verdict, has_errors
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
-from fowtio.lifetime.fatigue.members import MAX_SHOWN_LIFE, MemberFatigue
+from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks
@@ -128,11 +128,6 @@ def verdict_table(criteria: Collection[Criterion], label: Callable[[LoadCase], s
     }
     note = "Lives and tensions include their safety factors. ▲: the criterion cannot be judged."
     return table_of("criteria", "Design verdict", criteria, cells, note)
-
-
-def fatigue_life(damage: Damage, factor: float) -> float:
-    """Return the life [years] of the worst point, divided by the design fatigue factor."""
-    return min(float(damage.life.min()) / factor, MAX_SHOWN_LIFE)
 
 
 def _shown(value: float | None, unit: str) -> float | None:

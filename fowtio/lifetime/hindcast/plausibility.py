@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert, counted
+from fowtio.alerts import INFO, WARNING, Alert, counted
 from fowtio.formats.metocean.columns import HEADINGS
 from fowtio.formats.metocean.record import Metocean
 
@@ -20,8 +21,12 @@ MAX_BIAS = 0.04  # of the mean of Hs⁴, which stands for the damage; 1 % of a D
 _MIN_ROWS = 20  # from which a mean direction is taken
 
 
-def _warning(message: str, remedy: str) -> Alert:
-    return Alert(severity=WARNING, code="hindcast", message=message, remedy=remedy)
+def hindcast_alert(message: str, remedy: str = "", severity: str = INFO) -> Alert:
+    """Return a note or warning on a record or its results."""
+    return Alert(severity=severity, code="hindcast", message=message, remedy=remedy)
+
+
+_warning = partial(hindcast_alert, severity=WARNING)
 
 
 def doubtful_values(record: Metocean) -> Iterator[Alert]:

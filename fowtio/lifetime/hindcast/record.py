@@ -18,8 +18,9 @@ from fowtio.formats.format import span
 from fowtio.formats.metocean.columns import QUANTITIES, measurement_height
 from fowtio.formats.metocean.record import Metocean, read_metocean
 from fowtio.lifetime.contours.record_fit import describe_report
-from fowtio.lifetime.hindcast.plausibility import doubtful_values, storms_in_gaps
+from fowtio.lifetime.hindcast.plausibility import doubtful_values, hindcast_alert, storms_in_gaps
 from fowtio.lifetime.interpolation.population import Population, population
+from fowtio.lifetime.load_cases import signed_angle
 from fowtio.study.load_case_table import MIN_COVERAGE, Conditions
 from fowtio.study.site import Site
 from model.conventions import HOURS_PER_YEAR
@@ -157,39 +158,44 @@ def read_hindcast(
     conditions = conditions or Conditions()
     wind_height = conditions.wind_height or hub_height
     record = read_metocean(path, x_bearing=conditions.x_bearing, wind_height=wind_height)
-    alerts = [_alert(f"{Path(path).name}: {note}.") for note in record.report.notes]
+    alerts = [hindcast_alert(f"{Path(path).name}: {note}.") for note in record.report.notes]
     alerts += [*_columns(record, conditions), *doubtful_values(record)]
     height, period, given = _seas(record, alerts)
     speed, turbulence = _wind(record, hub_height, conditions, alerts)
     wind_heading, heading = _headings(record, height, given, conditions, alerts)
     current = record.values.get("current_speed", np.zeros(len(speed)))
     if current.any() and "current_heading" not in record.values:
-        alerts.append(_alert("The record has no current direction; that of the wind is taken."))
+        alerts.append(
+            hindcast_alert("The record has no current direction; that of the wind is taken.")
+        )
     current_heading = np.where(
         current == 0, 0.0, record.values.get("current_heading", wind_heading)
     )
     arrays = {
         "wind_speed": speed,
-        "wind_heading": np.where(speed < CALM, 0.0, _signed(wind_heading)),  # a calm may have none
+        "wind_heading": np.where(
+            speed < CALM, 0.0, signed_angle(wind_heading)
+        ),  # a calm may have none
         "height": height,
         "period": np.where(height == 0, 1.0, period),
-        "heading": np.where(height == 0, 0.0, _signed(heading)),
+        "heading": np.where(height == 0, 0.0, signed_angle(heading)),
         "current": current,
-        "current_heading": _signed(current_heading),
+        "current_heading": signed_angle(current_heading),
     }
-    checked = list(arrays.values())
-    if isinstance(turbulence, np.ndarray):
-        checked.append(turbulence)
-    complete = np.isfinite(np.column_stack(checked)).all(axis=1)
+    own = [turbulence] if isinstance(turbulence, np.ndarray) else []
+    complete = np.isfinite(np.column_stack([*arrays.values(), *own])).all(axis=1)
     if complete.sum() < 2:
         found = f"{complete.sum()} ({describe_report(record.report)})"
         raise FormatError(path, expected="two complete rows or more", found=found)
     steps = _time_steps(record.time)
     covered = steps[complete].sum()
     # Gaps have the climate of the rest. A record of less than a year is not extrapolated.
-    total = (record.time[-1] - record.time[0]) / np.timedelta64(1, "h") + steps[-1]
-    total = min(total, HOURS_PER_YEAR) if covered >= MIN_COVERAGE * HOURS_PER_YEAR else covered
-    alerts += [*_completeness(record, steps, complete), *_seasons(record, steps * complete)]
+    duration = (record.time[-1] - record.time[0]) / np.timedelta64(1, "h") + steps[-1]
+    total = min(duration, HOURS_PER_YEAR) if covered >= MIN_COVERAGE * HOURS_PER_YEAR else covered
+    alerts += [
+        *_completeness(record, steps, complete, covered / duration),
+        *_seasons(record, steps * complete),
+    ]
     alerts += storms_in_gaps(record, height, steps, complete)
     return Hindcast(
         path=Path(path),
@@ -204,36 +210,28 @@ def read_hindcast(
     )
 
 
-def _alert(message: str, remedy: str = "", severity: str = INFO) -> Alert:
-    return Alert(severity=severity, code="hindcast", message=message, remedy=remedy)
-
-
-def _signed(angle: np.ndarray) -> np.ndarray:
-    return np.angle(np.exp(1j * angle))
-
-
 def _columns(record: Metocean, conditions: Conditions) -> Iterator[Alert]:
     """Say how the columns were read, and which columns and options have no effect."""
     values, columns = record.values, record.report.columns
     read = (f"{name!r} as {q.replace('_', ' ')} [{unit}]" for q, name, unit, _ in columns)
-    yield _alert(f"The columns are read as follows: {', '.join(read)}.")
+    yield hindcast_alert(f"The columns are read as follows: {', '.join(read)}.")
     if unused := record.report.unused:
         text = f"These columns are not recognised and have no effect: {', '.join(unused)}."
         remedy = "If they describe wind, waves or current, the loads lack them: rename them."
-        yield _alert(text, remedy, WARNING)
+        yield hindcast_alert(text, remedy, WARNING)
     for option, given, own in (
         ("--wind-speed", conditions.wind_speed, {"wind_speed"}),
         ("--turbulence", conditions.turbulence, {"turbulence_intensity", "wind_deviation"}),
     ):
         if given is not None and own & set(values):
-            yield _alert(f"{option} has no effect, because the record has its own.")
+            yield hindcast_alert(f"{option} has no effect, because the record has its own.")
 
 
 def _seas(record: Metocean, alerts: list[Alert]) -> tuple[np.ndarray, np.ndarray, list]:
     """Return Hs and Tp (n, k), and the k headings (n,), each None if the record lacks it."""
     values: Mapping[str, np.ndarray] = record.values
     if all(f"{sea}_{part}" in values for sea in _PARTITIONS for part in _PARTS):
-        alerts.append(_alert("Wind sea and swell are two long-crested JONSWAP seas."))
+        alerts.append(hindcast_alert("Wind sea and swell are two long-crested JONSWAP seas."))
         heights, periods = ([values[f"{sea}_{part}"] for sea in _PARTITIONS] for part in _PARTS)
         if "significant_height" in values:  # a model gives no Hs for a partition that is absent
             alone = np.array(heights[::-1]) >= (1 - MAX_MISMATCH) * values["significant_height"]
@@ -242,11 +240,13 @@ def _seas(record: Metocean, alerts: list[Alert]) -> tuple[np.ndarray, np.ndarray
         total = np.nansum(values.get("significant_height", 0.0) * np.isfinite(sum(heights)))
         if total and abs((ratio := np.nansum(np.hypot(*heights)) / total) - 1) > MAX_MISMATCH:
             text = f"Wind sea and swell together have {100 * ratio:.0f} % of the total Hs."
-            alerts.append(_alert(text, "Remove their columns to use the total sea.", WARNING))
+            alerts.append(
+                hindcast_alert(text, "Remove their columns to use the total sea.", WARNING)
+            )
         return np.transpose(heights), np.transpose(periods), headings
     if any(name.startswith(_PARTITIONS) for name in values):
         text = "The total sea is used, because wind sea and swell do not both have Hs and Tp."
-        alerts.append(_alert(text, "Give these four columns.", WARNING))
+        alerts.append(hindcast_alert(text, "Give these four columns.", WARNING))
     height = record["significant_height"]
     period = _peak_periods(record, alerts)
     return height[:, None], period[:, None], [values.get("wave_heading")]
@@ -272,7 +272,7 @@ def _peak_periods(record: Metocean, alerts: list[Alert]) -> np.ndarray:
                 f"In {filled.sum()} rows, Tp is {factor} times the {QUANTITIES[kind].what}"
                 f" {record.column_name(kind)!r}, as in a JONSWAP spectrum with the default gamma."
             )
-            alerts.append(_alert(text))
+            alerts.append(hindcast_alert(text))
     return period
 
 
@@ -297,7 +297,7 @@ def _wind(
             f"The record has no turbulence; IEC class {Site.turbulence} is assumed. The next class"
             " changes the loads of the wind by 14 %, and their damage by more."
         )
-        alerts.append(_alert(text, "Give the site's with --turbulence.", WARNING))
+        alerts.append(hindcast_alert(text, "Give the site's with --turbulence.", WARNING))
     return speed, Site.turbulence if conditions.turbulence is None else conditions.turbulence
 
 
@@ -309,10 +309,10 @@ def _to_hub(
     height = conditions.wind_height or measurement_height(heading)
     if not height and "hub" not in heading.lower():
         text = f"The column {heading!r} names no height, and is taken as the wind at the hub."
-        alerts.append(_alert(text, "Give its height with --wind-height.", WARNING))
+        alerts.append(hindcast_alert(text, "Give its height with --wind-height.", WARNING))
     factor = 1 / wind_factor(height or hub_height, hub_height, conditions.shear)
     alerts.append(
-        _alert(
+        hindcast_alert(
             f"The wind speed at the hub ({hub_height:.4g} m) is {factor:.3f} times that at "
             f"{height or hub_height:.4g} m (--shear {conditions.shear:g}). The turbine idles "
             f"outside {conditions.cut_in:g} to {conditions.cut_out:g} m/s, and wind below "
@@ -330,14 +330,16 @@ def _headings(
     known = [heading for heading in given if heading is not None]
     if not known:
         text = "The record has no directions: wind and waves always go along +x."
-        alerts.append(_alert(text, "Lines and sections in other directions are loaded less."))
+        alerts.append(
+            hindcast_alert(text, "Lines and sections in other directions are loaded less.")
+        )
         known = [np.zeros(len(height))]
     else:
         aligned = ""
         if len(known) < len(given):
             aligned = " Wind and waves without a direction are aligned."
         bearing = f"The +x axis of the floater has the bearing {conditions.x_bearing:g}°"
-        alerts.append(_alert(f"{bearing} (--x-bearing).{aligned}"))
+        alerts.append(hindcast_alert(f"{bearing} (--x-bearing).{aligned}"))
     wind, *waves = (known[0] if heading is None else heading for heading in given)
     return wind, np.transpose(waves)
 
@@ -351,18 +353,19 @@ def _time_steps(time: np.ndarray) -> np.ndarray:
     return np.append(steps, steps[-1])
 
 
-def _completeness(record: Metocean, steps: np.ndarray, complete: np.ndarray) -> Iterator[Alert]:
-    duration = (record.time[-1] - record.time[0]) / np.timedelta64(1, "h") + steps[-1]
-    fraction, varies = steps[complete].sum() / duration, steps.max() > 1.1 * steps.min()
+def _completeness(
+    record: Metocean, steps: np.ndarray, complete: np.ndarray, fraction: float
+) -> Iterator[Alert]:
+    varies = steps.max() > 1.1 * steps.min()
     if varies:
-        yield _alert(
+        yield hindcast_alert(
             f"The time step varies from {steps.min():.3g} to {steps.max():.3g} h. Each row counts"
             " in proportion to its own."
         )
     report = replace(record.report, gaps=0) if varies else record.report
     if fraction < 0.999 or not complete.all() or not report.clean:
         counts = "" if report.clean else f" ({describe_report(report)})"
-        yield _alert(
+        yield hindcast_alert(
             f"The {complete.sum()} complete rows cover {100 * min(fraction, 1):.1f} % of the time"
             f" of the record{counts}. The gaps are taken to have their climate.",
             "Check that the missing rows are not those of storms.",
@@ -375,7 +378,7 @@ def _seasons(record: Metocean, hours: np.ndarray) -> Iterator[Alert]:
     if hours.sum() < MIN_COVERAGE * HOURS_PER_YEAR:
         return
     if hours.max() > MAX_STEP:
-        yield _alert(
+        yield hindcast_alert(
             f"Each of the {np.count_nonzero(hours)} rows stands for up to {hours.max():.0f} h. Such"
             " a record misses most storms, so its fatigue lives and long-term extremes are not"
             " those of the site.",
@@ -387,7 +390,7 @@ def _seasons(record: Metocean, hours: np.ndarray) -> Iterator[Alert]:
     ratio = 12 * np.bincount(months, hours, 12) / hours.sum()
     if abs(ratio - 1).max() > MAX_SEASONAL:
         rare, frequent = (calendar.month_name[k + 1] for k in (ratio.argmin(), ratio.argmax()))
-        yield _alert(
+        yield hindcast_alert(
             f"The seasons are weighted unevenly: {rare} has {ratio.min():.2f} and {frequent}"
             f" {ratio.max():.2f} times the mean time of a month.",
             "Use whole years without long gaps.",

@@ -8,7 +8,6 @@ from typing import NamedTuple
 import numpy as np
 from numpy.typing import ArrayLike
 
-from fowtio.lifetime.hindcast.extremes import LongTermExtreme
 from fowtio.lifetime.hindcast.results import HindcastLoads, TimeAbove
 from fowtio.lifetime.load_cases import load_case_label
 from fowtio.report.chart import HALF, PALE, Chart, Curve, Panel, bars, line_style, single_panel
@@ -75,30 +74,26 @@ def hindcast_tables(loads: HindcastLoads) -> dict[str, Table]:
 
 
 def _extreme_table(loads: HindcastLoads) -> Table:
-    def load(name: str) -> Callable[[LongTermExtreme], float | None]:
-        return lambda e: (
-            getattr(e, name) * display_unit(e.unit)[1] if np.isfinite(getattr(e, name)) else None
-        )
-
+    rows = []
+    for e in loads.extremes:
+        unit, factor = display_unit(e.unit)
+        levels = e.largest, e.annual, e.long_term, e.contour, e.contour_fractile
+        shown = (level * factor if np.isfinite(level) else None for level in levels)
+        rows.append((e.channel, unit, *shown, 100 * e.solved_fraction, load_case_label(e.case)))
     years = f"{loads.return_period:g} years"
-    cells: dict[str, Callable[[LongTermExtreme], object]] = {
-        "Channel": lambda e: e.channel,
-        "Unit": lambda e: display_unit(e.unit)[0],
-        f"Largest expected maximum [{ROW}]": load("largest"),
-        f"Once in a year [{ROW}]": load("annual"),
-        f"Once in {years} [{ROW}]": load("long_term"),
-        f"Contour [{ROW}]": load("contour"),
-        f"Contour, 90 % [{ROW}]": load("contour_fractile"),
-        "From solved rows [%:.0f]": lambda e: 100 * e.solved_fraction,
-        "Governing row": lambda e: load_case_label(e.case),
-    }
+    heads = columns(
+        f"Channel | Unit | Largest expected maximum [{ROW}] | Once in a year [{ROW}]",
+        f"Once in {years} [{ROW}] | Contour [{ROW}] | Contour, 90 % [{ROW}]",
+        "From solved rows [%:.0f] | Governing row",
+    )
     note = (
         "From the short-term distributions of all rows, without safety factors. Their tails are "
         "too high where the controller limits the thrust that causes a response."
     )
     if any(np.isfinite(e.contour) for e in loads.extremes):
         note += f" The contour of {years} has the directions of the row with the largest Hs."
-    return table_of("long_term", "Long-term extremes", loads.extremes, cells, note)
+    title = "Long-term extremes"
+    return Table(name="long_term", title=title, columns=heads, rows=tuple(rows), note=note)
 
 
 def _limit_table(loads: HindcastLoads) -> Table:

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
+from fowtio.alerts import ERROR, WARNING, Alert, require_plausible
 from fowtio.errors import ModelError
 from fowtio.lifetime.hindcast.extremes import (
     LongTermExtreme,
@@ -18,6 +18,7 @@ from fowtio.lifetime.hindcast.extremes import (
     extreme_channels,
     tail_parameters,
 )
+from fowtio.lifetime.hindcast.plausibility import hindcast_alert
 from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.lifetime.interpolation.results import Interpolation, Sampler
 from fowtio.lifetime.interpolation.sampling import Measure, Measures, SolvedRows
@@ -93,7 +94,7 @@ def hindcast_loads(
             " period. The long-term extremes lack rarer storms than its own, unlike the contour"
             " method."
         )
-        alerts.append(_alert(text))
+        alerts.append(hindcast_alert(text))
     try:
         with prefixed("contour"):
             log.info("fitting a joint distribution")
@@ -102,7 +103,7 @@ def hindcast_loads(
         extremes = [_with_contour(extreme, contour) for extreme in extremes]
         alerts += [*_contour_alerts(contour), *_low_contour(extremes, record, return_period)]
     except (ModelError, ValueError) as error:
-        alerts.append(_alert(f"The contour method is left out: {error}."))
+        alerts.append(hindcast_alert(f"The contour method is left out: {error}."))
     parts = [name for name in sampler.damage(table) if sample.damage[name].any()]
     return (
         table,
@@ -175,8 +176,9 @@ def _contour_alerts(contour: LoadTable) -> Iterator[Alert]:
     reasons = [failure.reason for failure in contour.failed]
     reasons += [str(alert) for alert in contour.alerts if alert.severity == ERROR]
     if reasons:
-        yield _alert(
-            f"The values of the contour method are incomplete or invalid: {reasons[0]}", WARNING
+        yield hindcast_alert(
+            f"The values of the contour method are incomplete or invalid: {reasons[0]}",
+            severity=WARNING,
         )
 
 
@@ -186,10 +188,10 @@ def _low_contour(
     """Warn if a row of a record that is shorter than the return period exceeds the contour."""
     low = [each.channel for each in extremes if each.contour_fractile < each.largest]
     if low and record.years < return_period:
-        yield _alert(
+        yield hindcast_alert(
             f"The contour method underestimates {', '.join(low)}: a row of the record has a larger"
             " expected maximum. The contour has only the highest seas, in one direction.",
-            WARNING,
+            severity=WARNING,
         )
 
 
@@ -207,7 +209,3 @@ def _time_above(sample: SolvedRows, table: LoadTable, name: str, limit: float) -
     periods = average(_tails(sample, name, table.settings.duration).exceedance(limit)[rows])
     unit = table.statistics.units[table.statistics.index(name)]
     return TimeAbove(name, unit, limit, float(time), float(periods))
-
-
-def _alert(message: str, severity: str = INFO) -> Alert:
-    return Alert(severity=severity, code="hindcast", message=message)

@@ -20,6 +20,7 @@ import numpy as np
 from fowtio.lifetime.gains import EDGES, HEADINGS, ORDERS
 from fowtio.lifetime.interpolation.population import Population
 from fowtio.lifetime.streaming import Row
+from model.conventions import unit_vector
 from model.environment.metocean.kriging import fit_kriging
 from model.environment.sea import jonswap_spectra
 from model.loads.resultants import (
@@ -202,7 +203,7 @@ def _components(waves: np.ndarray, energy: np.ndarray) -> tuple[float, np.ndarra
 
 def _projections(angles: np.ndarray) -> np.ndarray:
     """Return the moments (..., 3) at angles (...) per unit of those at 0°, 90° and 45°."""
-    return directional_spectra(np.stack([np.cos(angles), np.sin(angles)], axis=-1), np.eye(3))
+    return directional_spectra(unit_vector(angles), np.eye(3))
 
 
 def interpolated(

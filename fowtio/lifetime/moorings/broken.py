@@ -19,7 +19,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import FowtioError
-from fowtio.lifetime.load_cases import within_turbine_data
+from fowtio.lifetime.load_cases import signed_angle, within_turbine_data
 from fowtio.lifetime.moorings.line_loads import MooringExtremes, MooringLoads, mooring_loads
 from fowtio.progress import prefixed
 from fowtio.results.checks import all_alerts
@@ -168,7 +168,7 @@ def _has_headings(model: Model, case: LoadCase) -> bool:
 
 
 def _turned(heading: float, yaw: float) -> float:
-    return float(np.angle(np.exp(1j * (heading - yaw)))) if yaw else heading
+    return float(signed_angle(heading - yaw)) if yaw else heading
 
 
 def _turned_case(case: LoadCase, yaw: float) -> LoadCase:

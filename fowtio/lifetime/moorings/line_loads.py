@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.lifetime.load_cases import signed_angle
 from model.conventions import attitude
 from model.describe import brief_repr
 from model.dynamics.force import ConstantMatrices
@@ -86,7 +87,7 @@ class MooringExtremes:
         centre = self.position[:2] @ turn[:2, :2] + offset[:2]
         return replace(
             self,
-            position=np.append(centre, np.angle(np.exp(1j * (self.position[2] + offset[5])))),
+            position=np.append(centre, signed_angle(self.position[2] + offset[5])),
             envelope=self.envelope @ turn[:2, :2] + offset[:2],
             load=self.load @ turn[:2, :2],
         )

@@ -64,7 +64,7 @@ class LineSpecification:
     def __post_init__(self) -> None:
         object.__setattr__(self, "lines", tuple(map(str, self.lines)))
         for name in ("diameter", "breaking_load", "slope", "constant", "fatigue_factor"):
-            _require_positive(name, getattr(self, name))
+            require_positive(name, getattr(self, name))
         if self.component not in (None, *COMPONENTS):
             known = ", ".join(COMPONENTS)
             raise ModelError(f"unknown mooring component {self.component!r}; use one of {known}")
@@ -99,7 +99,7 @@ class MooringSettings(DesignLimits):
     def __post_init__(self) -> None:
         factor_names = "capacity_factor", "mooring_factor", "rope_factor"
         for name in (*factor_names, "mooring_diameter", *self.given_limits):
-            _require_positive(name, getattr(self, name))
+            require_positive(name, getattr(self, name))
         for name in ("uls_factors", "als_factors"):
             object.__setattr__(self, name, factors := tuple(getattr(self, name)))
             if len(factors) != 2 or not min(factors) > 0:
@@ -152,6 +152,7 @@ def read_line_strength(path: str | Path) -> tuple[LineSpecification, ...]:
     return found
 
 
-def _require_positive(name: str, value: float | None) -> None:
+def require_positive(name: str, value: float | None) -> None:
+    """Raise ModelError if a setting is given and is not positive."""
     if value is not None and not value > 0:
         raise ModelError(f"the {name.replace('_', ' ')} is {value:g}; it must be positive")

@@ -12,6 +12,7 @@ import numpy as np
 from fowtio.atomic import copy_path, inside, write_file
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.turbine.elastodyn import PLATFORM_FLAGS
 from fowtio.formats.mooring.map import write_map
 from fowtio.formats.openfast.edit import (
     map_rows,
@@ -33,7 +34,6 @@ from model.mooring.system import mooring_state
 ED, AERO, INFLOW, SERVO, HYDRO, SEA = (
     f"{module}.dat" for module in ("ED", "Aero", "Inflow", "Servo", "Hydro", "SeaSt")
 )
-PLATFORM_SWITCHES = tuple(f"Ptfm{name}DOF" for name in ("Sg", "Sw", "Hv", "R", "P", "Y"))
 Values = Mapping[str, object]
 NEGLIGIBLE = 1e-6  # for inputs that OpenFAST requires to be positive
 NEVER = 1e6  # s
@@ -195,7 +195,7 @@ def _platform_values(body: RigidBody) -> Values:
 def set_clamped(run: RunInput) -> None:
     """Fix the tower base."""
     _remove_floater(run)
-    run.set(ED, dict.fromkeys(PLATFORM_SWITCHES, False))
+    run.set(ED, dict.fromkeys(PLATFORM_FLAGS, False))
 
 
 def set_springs(run: RunInput, support: ConstantMatrices) -> None:
@@ -206,7 +206,7 @@ def set_springs(run: RunInput, support: ConstantMatrices) -> None:
     _remove_floater(run)
     body = RigidBody(mass=support.mass[0, 0], centre=np.zeros(3), inertia=support.mass[3:, 3:])
     run.set(ED, _platform_values(body))
-    run.set(ED, dict.fromkeys(PLATFORM_SWITCHES, True))
+    run.set(ED, dict.fromkeys(PLATFORM_FLAGS, True))
     text = _without_members(form("HydroDyn.dat"))
     text = set_matrix(text, "AddCLin", support.stiffness)
     run.texts[HYDRO] = set_matrix(text, "AddBLin", support.damping)

@@ -16,19 +16,11 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.atomic import remove_file
 from fowtio.errors import ModelError
+from fowtio.formats.deck.turbine.elastodyn import PLATFORM_FLAGS
 from fowtio.formats.openfast.edit import set_matrix
 from fowtio.formats.series.read import read_timeseries
 from fowtio.openfast.input_files import MAIN, MOTIONS
-from fowtio.openfast.linearisation.inputs import (
-    AERO,
-    ED,
-    HYDRO,
-    NEGLIGIBLE,
-    NEVER,
-    PLATFORM_SWITCHES,
-    SERVO,
-    RunInput,
-)
+from fowtio.openfast.linearisation.inputs import AERO, ED, HYDRO, NEGLIGIBLE, NEVER, SERVO, RunInput
 from fowtio.openfast.runs import run_program
 from model.conventions import PLATFORM_DOFS, point_motion
 from model.describe import quantity
@@ -223,7 +215,7 @@ def _corrected(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
     pitch, torque, thrust = _rotor_step(job, trim, torque, gearing, hub @ motion[1])
     matrices = _platform_matrices(job, offset)
     load = np.einsum("kij,kj->i", matrices, motion) + hub * thrust  # K q + B q' + M q''
-    free, step = np.array([structure.flag(name) for name in PLATFORM_SWITCHES]), np.zeros(6)
+    free, step = np.array([structure.flag(name) for name in PLATFORM_FLAGS]), np.zeros(6)
     basis = np.linalg.inv(to_reference)[:, free]
     step[free] = np.linalg.lstsq(basis.T @ matrices[0] @ basis, basis.T @ load)[0]
     size = _size(job, step)

@@ -31,7 +31,7 @@ from model.turbine.aero.performance import RotorTable
 from model.turbine.control.schedule import RotorSchedule
 
 
-@check("input", "constants", WARNING, "Check density and gravity; OpenFAST's files are in SI.")
+@check("input", "constants", "Check density and gravity; OpenFAST's files are in SI.")
 def _constants(model: Model) -> Iterator[Finding]:
     """Fresh water has 1000 kg/m³, the Dead Sea 1240; gravity at sea is 9.78 to 9.83 m/s²."""
     if not 990 <= model.density <= 1050:
@@ -43,7 +43,7 @@ def _constants(model: Model) -> Iterator[Finding]:
         yield f"The air density is {model.air_density:g} kg/m³."
 
 
-@check("settings", "options", WARNING, "Check the options of the study.")
+@check("settings", "options", "Check the options of the study.")
 def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
     """Expected extremes need many waves; sea states are stationary for hours."""
     if settings.tolerance > 0.05:
@@ -53,7 +53,7 @@ def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[
         yield f"Expected extremes are those of {settings.duration:g} s."
 
 
-@check("case", "duplicate_name", WARNING, "Rename the rows, or write +NAME for a simultaneous sea.")
+@check("case", "duplicate_name", "Rename the rows, or write +NAME for a simultaneous sea.")
 def _duplicate_name(model: Model, case: LoadCase) -> Iterator[Finding]:
     if case.repeated_lines:
         lines = ", ".join(map(str, (case.line, *case.repeated_lines)))
@@ -63,7 +63,7 @@ def _duplicate_name(model: Model, case: LoadCase) -> Iterator[Finding]:
         )
 
 
-@check("cases", "duplicate_name", WARNING, "Give each load case its own name.")
+@check("cases", "duplicate_name", "Give each load case its own name.")
 def _shared_names(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
     """Results are stored by name, also in files, whose names may ignore the case of letters."""
     for name, count in Counter(case.name.lower() for case in dict.fromkeys(cases)).items():
@@ -71,7 +71,7 @@ def _shared_names(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
             yield f"{count} load cases are named {name!r}."
 
 
-@check("cases", "current", WARNING, "For no current, write still under Current.")
+@check("cases", "current", "For no current, write still under Current.")
 def _current_of_deck(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
     """In a column of currents, 0 is easily taken for no current."""
     without = sum(case.current is None for case in cases)
@@ -79,7 +79,7 @@ def _current_of_deck(model: Model, cases: Sequence[LoadCase]) -> Iterator[Findin
         yield "Load cases whose Current is 0 or empty have the current of the deck."
 
 
-@check("input", "options", WARNING, "Check the options of the study.")
+@check("input", "options", "Check the options of the study.")
 def _options(model: Model) -> Iterator[Finding]:
     if model.options.drag_model == "none" and (len(model.drag) or model.quadratic_damping.any()):
         yield "The drag of the deck is omitted (DragModel none)."
@@ -88,7 +88,7 @@ def _options(model: Model) -> Iterator[Finding]:
 _SMALL_YAW_ERROR = np.radians(10.001)  # the scorecard compares these with OpenFAST
 
 
-@check("case", "inflow", WARNING, "Verify blade and tower loads with fowtio openfast.")
+@check("case", "inflow", "Verify blade and tower loads with fowtio openfast.")
 def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
     """Rotor tables and linearisations have no wind shear, and a yaw error to first order."""
     if is_aeroelastic(model, case.operation):
@@ -109,7 +109,7 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
         )
 
 
-@check("point", "inflow", WARNING, "Verify rotor speed and power with fowtio openfast.")
+@check("point", "inflow", "Verify rotor speed and power with fowtio openfast.")
 def _large_yaw_error(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """At 25°, σ of the power is 5 % above that of OpenFAST (docs/validation/differential.md)."""
     error = np.degrees(point.operation.yaw_error)
@@ -121,7 +121,7 @@ def _large_yaw_error(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         )
 
 
-@check("case", "current", WARNING, "Add members with drag coefficients to the hull.")
+@check("case", "current", "Add members with drag coefficients to the hull.")
 def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
     profile, drag = case.current or model.current, model.drag
     if profile is None or profile.still:
@@ -134,7 +134,7 @@ def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
         )
 
 
-@check("case", "tower_direction", WARNING, "Use both the fore-aft and the side-side tower modes.")
+@check("case", "tower_direction", "Use both the fore-aft and the side-side tower modes.")
 def _tower_direction(model: Model, case: LoadCase) -> Iterator[Finding]:
     """Tower modes that rotate with the wind are exact for an axisymmetric tower only.
 
@@ -155,7 +155,7 @@ def _tower_direction(model: Model, case: LoadCase) -> Iterator[Finding]:
         )
 
 
-@check("case", "current", WARNING, "Give the sea state that occurs within the current.")
+@check("case", "current", "Give the sea state that occurs within the current.")
 def _waves_on_current(model: Model, case: LoadCase) -> Iterator[Finding]:
     unchanged = any(sea.kind != "still" and sea.on_current is None for sea in case.seas)
     if model.doppler and (case.current or model.current) and unchanged:
@@ -165,7 +165,7 @@ def _waves_on_current(model: Model, case: LoadCase) -> Iterator[Finding]:
         )
 
 
-@check("loads", "regular_wave", WARNING, "The amplitude in one regular wave is 1.414 σ.")
+@check("loads", "regular_wave", "The amplitude in one regular wave is 1.414 σ.")
 def _regular_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if not any(sea.regular for sea in item.case.seas):
         return
@@ -180,7 +180,7 @@ def _regular_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         yield INFO, f"{text} The statistics are those of a sinusoid; time histories are modulated."
 
 
-@check("case", "sea", WARNING, "Check Hs and Tp of the load case.")
+@check("case", "sea", "Check Hs and Tp of the load case.")
 def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
     """The highest measured Hs is 19 m (WMO, 2013); seas break at 0.6 of the depth."""
     scale = basin_scale(model)
@@ -210,7 +210,7 @@ def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
             yield f"The sea of {case.name!r} has a peak period of {period:g} s."
 
 
-@check("case", "heading", WARNING, "Angles are in degrees in files and in radians in Python.")
+@check("case", "heading", "Angles are in degrees in files and in radians in Python.")
 def _angles(model: Model, case: LoadCase) -> Iterator[Finding]:
     angles = [("wave heading", sea.heading) for sea in case.seas]
     angles += [("wind heading", case.wind_heading)]
@@ -221,7 +221,7 @@ def _angles(model: Model, case: LoadCase) -> Iterator[Finding]:
             yield f"The {name} of {case.name!r} is {np.degrees(angle):g}°."
 
 
-@check("case", "heading", WARNING, "Compute the coefficients for this heading, or in steps of 10°.")
+@check("case", "heading", "Compute the coefficients for this heading, or in steps of 10°.")
 def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
     """The spectrum is weighted as for a motion, which falls as ω⁻² above the peak.
 
@@ -247,7 +247,7 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
             )
 
 
-@check("case", "heading", WARNING, "Compute the coefficients in steps of 10°.")
+@check("case", "heading", "Compute the coefficients in steps of 10°.")
 def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
     """The deck's own load case is expected to give the results of OpenFAST."""
     hydro, source = model.hydro, model.source
@@ -272,7 +272,7 @@ def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
         )
 
 
-@check("case", "drift_heading", WARNING, "Compute the second-order forces for this heading too.")
+@check("case", "drift_heading", "Compute the second-order forces for this heading too.")
 def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
     """Hulls of three or four columns have nearly the same mean drift from every side."""
     if model.drift is None or model.drift_members is not None:
@@ -290,7 +290,7 @@ def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
             )
 
 
-@check("case", "wind", WARNING, "Check WindSpeed and Turbulence of the load case.")
+@check("case", "wind", "Check WindSpeed and Turbulence of the load case.")
 def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
     """Turbines stop at 25 to 30 m/s; offshore turbulence is 5 to 20 %, and more in slow wind.
 
@@ -304,7 +304,7 @@ def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
         yield f"The turbulence of {case.name!r} is {100 * fraction:.2g} %{unit}."
 
 
-@check("input", "operation", WARNING, "Check the rotor table and the values beside it.")
+@check("input", "operation", "Check the rotor table and the values beside it.")
 def _operation(model: Model) -> Iterator[Finding]:
     """Turbines have 200 to 600 W per square metre of the disk and blade tips at 60 to 110 m/s."""
     controller, radius = model.controller, model.rotor.diameter / 2
@@ -333,7 +333,7 @@ def _operation(model: Model) -> Iterator[Finding]:
             yield from _rotor_table(turbine.table)
 
 
-@check("input", "operation", WARNING, "Add generator_azimuth to the degrees of freedom.")
+@check("input", "operation", "Add generator_azimuth to the degrees of freedom.")
 def _open_speed_loop(model: Model) -> Iterator[Finding]:
     if not isinstance(model.controller, RotorSchedule):
         return
@@ -354,7 +354,7 @@ def _rotor_table(table: RotorTable) -> Iterator[str]:
         yield f"The blade pitch in {name} covers {reach:.2g}° only."
 
 
-@check("point", "data_range", WARNING, "Compute the coefficients for these frequencies too.")
+@check("point", "data_range", "Compute the coefficients for these frequencies too.")
 def _data_cover_resonances(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Beyond the data the added mass goes to its value at infinite frequency, if that is known."""
     omega, known = model.hydro.omega, model.hydro.added_mass_infinite is not None

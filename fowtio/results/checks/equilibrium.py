@@ -23,7 +23,7 @@ GROSS_IMBALANCE = 0.05  # of the buoyancy; the turbine is 4 to 15 % of a floater
 _LARGE_IMBALANCE = 0.04  # the whole turbine may be missing
 
 
-@check("point", "balance", WARNING, "Check whether a mass is missing or counted twice.")
+@check("point", "balance", "Check whether a mass is missing or counted twice.")
 def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Weight and moorings against the buoyancy at rest; 1 % is within what ballast adjusts.
 
@@ -56,7 +56,7 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         yield rise / draft(model), f"{text} by {rise:.2g} m."
 
 
-@check("point", "offset", WARNING, "Check masses, moorings and thrust; the model is linear.")
+@check("point", "offset", "Check masses, moorings and thrust; the model is linear.")
 def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Beyond a tenth of the draft the water-plane and the volume change, beyond 10° the axes."""
     offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
@@ -94,6 +94,7 @@ _PERIODS: dict[str, tuple[float, float]] = {
     "roll": (1, 100),
     "pitch": (1, 100),
     "yaw": (2, 600),
+    "tower_fa1": (0.8, 10.0),  # floating: 0.35 to 0.8 Hz for 5 to 22 MW
 }
 """Natural periods [s] of floaters after DNV-RP-C205, table 7-1 (heave and tilt of tension-leg
 platforms below 5 s, heave up to 50 s, tilt up to 90 s), and of the reference floaters (surge 60 to
@@ -101,13 +102,11 @@ platforms below 5 s, heave up to 50 s, tilt up to 90 s), and of the reference fl
 """
 
 
-@check("point", "natural_period", WARNING, "Check masses, stiffness and moorings.")
+@check("point", "natural_period", "Check masses, stiffness and moorings.")
 def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     where = point.label.lower()
     for name, w in zip(point.modes.names, point.modes.frequency, strict=True):
         low, high = _PERIODS.get(name, (0, np.inf))
-        if name == "tower_fa1":
-            low, high = 0.8, 10.0  # floating: 0.35 to 0.8 Hz for 5 to 22 MW
         low, high = np.sqrt(basin_scale(model)) * np.array([low, high])
         if not low < 2 * np.pi / w < high:
             yield (
@@ -119,7 +118,6 @@ def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 @check(
     "lowest_wind",
     "published_period",
-    WARNING,
     "Check mass and stiffness of this mode, and its row in table PUBLISHED PERIODS.",
 )
 def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
@@ -143,7 +141,6 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 @check(
     "point",
     "damping",
-    WARNING,
     "Only drag limits this motion. If it is large, check the controller's gains and floating"
     " feedback, and the damping of the hull.",
 )
@@ -179,7 +176,6 @@ def is_rotor_mode(name: str) -> bool:
 @check(
     "point",
     "edgewise",
-    WARNING,
     "The loads omit this instability. Simulate the load case, with unsteady aerofoils.",
 )
 def _rotor_damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:

@@ -23,7 +23,7 @@ _TANGENT_RTOL = 0.1  # of the restoring force; it changes a natural period by 5 
 _AT_REST = 1e-6  # m or rad; smaller standard deviations are rounding errors
 
 
-@check("point", "user_force", WARNING, "Check the dofs of the force and Model.dofs.")
+@check("point", "user_force", "Check the dofs of the force and Model.dofs.")
 def _degrees_of_freedom(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     for force in model.forces:
         free, subject = set(force.dofs) & set(point.system.dofs), f"The force {force.name!r}"
@@ -39,7 +39,7 @@ def _degrees_of_freedom(model: Model, point: OperatingPoint) -> Iterator[Finding
             )
 
 
-@check("loads", "unstable", ERROR, "Check the signs: positive terms oppose the motion.")
+@check("loads", "unstable", "Check the signs: positive terms oppose the motion.", severity=ERROR)
 def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """The modes of the operating point have only the initial coefficients of iterated forces."""
     response, point, terms = item.response, item.point, item.response.linearised
@@ -70,7 +70,6 @@ def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 @check(
     "loads",
     "force_tangent",
-    WARNING,
     "Check that static returns K = -df/dx, or linearise the force over the motion.",
 )
 def _force_tangent(model: Model, item: LoadCaseResult) -> Iterator[Finding]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.alerts import ERROR, INFO
 from fowtio.analysis.analyse import added_damping
 from fowtio.analysis.frequencies import ALERT_TOLERANCE, default_range, excited_spectra, resonances
 from fowtio.analysis.load_case import LoadCase
@@ -37,7 +37,7 @@ def _frequency_range(settings: Settings) -> tuple[float, float]:
     return settings.frequency_low or 0.0, settings.frequency_high or np.inf
 
 
-@check("settings", "frequency_grid", WARNING, _EXTEND)
+@check("settings", "frequency_grid", _EXTEND)
 def _resonances_in_range(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
     low, high = _frequency_range(settings)
     if _HIGHEST < high < np.inf:
@@ -55,7 +55,7 @@ def _resonances_in_range(settings: Settings, points: Sequence[OperatingPoint]) -
         )
 
 
-@check("loads", "frequency_grid", WARNING, _EXTEND)
+@check("loads", "frequency_grid", _EXTEND)
 def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """The PSD is extrapolated to the default range, as a constant below and with ω⁻⁵ above."""
     omega, outputs, (low, high) = item.omega, item.point.outputs, default_range(item.point)
@@ -77,7 +77,6 @@ def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 @check(
     "loads",
     "unresolved_resonance",
-    WARNING,
     "Increase NFreq or refine FreqFile. Give a motion without damping drag, AddBLin or AddBQuad.",
 )
 def _peaks_resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
@@ -103,7 +102,7 @@ def _relevant_spectra(item: LoadCaseResult) -> np.ndarray:
     return spectra * relevant[:, None]
 
 
-@check("loads", "undamped", WARNING, "Add damping to this motion: AxCd, AddBLin or AddBQuad.")
+@check("loads", "undamped", "Add damping to this motion: AxCd, AddBLin or AddBQuad.")
 def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A resonance of the half-width b builds up in the time 1/b, and its variance is π b S_max."""
     omega, outputs = item.omega, item.point.outputs
@@ -124,7 +123,7 @@ def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-@check("loads", "undamped", WARNING, "Add damping to this motion: AddBLin or AddBQuad.")
+@check("loads", "undamped", "Add damping to this motion: AddBLin or AddBQuad.")
 def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report the added damping where its resonance holds a noticeable part of the variance."""
     if (damping := added_damping(model, item.point)) is None:
@@ -143,7 +142,7 @@ def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             )
 
 
-@check("loads", "light_damping", WARNING, "Simulate the load case with several seeds.")
+@check("loads", "light_damping", "Simulate the load case with several seeds.")
 def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """The variance of a resonance is inversely proportional to its damping, which includes drag."""
     modes, omega, outputs = item.point.modes, item.omega, item.point.outputs
@@ -170,7 +169,7 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
         )
 
 
-@check("loads", "sampling_error", INFO, "NRealisations sets the number of wind records.")
+@check("loads", "sampling_error", "NRealisations sets the number of wind records.", severity=INFO)
 def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A channel that rarely leaves a limit of the controller has few events in the records.
 
@@ -193,7 +192,7 @@ def _variance(model: Model, sea: SeaState, low: float = 0.0, high: float = np.in
     return float(bands[slice(*np.searchsorted(omega, (low, high)))].sum())
 
 
-@check("case_settings", "sea_spectrum", WARNING, "Extend the data, or FreqMin and FreqMax.")
+@check("case_settings", "sea_spectrum", "Extend the data, or FreqMin and FreqMax.")
 def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Finding]:
     """A tenth of the energy above the data matters little; the excitation is small there."""
     omega, grid = model.hydro.omega, 2 * np.pi * np.array(_frequency_range(settings))
@@ -214,7 +213,7 @@ def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Findi
                 )
 
 
-@check("loads", "sea_spectrum", WARNING, "Increase NFreq, or add frequencies to FreqFile.")
+@check("loads", "sea_spectrum", "Increase NFreq, or add frequencies to FreqFile.")
 def _resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     case, grid = item.case, item.response.excitation.omega
     for sea in case.seas:

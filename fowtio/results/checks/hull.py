@@ -23,13 +23,13 @@ SHORT_WAVES = 4.7  # of the frequency scale (3 rad/s for OC4); shorter waves do 
 FASTEST_WAVE = 3.0  # rad/s at full scale; above it, a sea has less than 0.5 % of its variance
 
 
-@check("input", "draft_and_depth", ERROR, "Check the water depth and the members.")
+@check("input", "draft_and_depth", "Check the water depth and the members.", severity=ERROR)
 def _depth(model: Model) -> Iterator[Finding]:
     if draft(model) >= model.depth:
         yield f"The draft is {draft(model):.4g} m in {model.depth:g} m of water."
 
 
-@check("hydrodyn", "drag_coefficient", WARNING, "Check Cd and AxCd of the members, and AddBQuad.")
+@check("hydrodyn", "drag_coefficient", "Check Cd and AxCd of the members, and AddBQuad.")
 def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     """Cylinders have 0.4 to 2; the heave plates of the OC4 hull have 9.6."""
     members = hydrodyn.members
@@ -45,7 +45,7 @@ def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
             yield f"{name} is {values[values > 0].min():g}."
 
 
-@check("input", "drag_coefficient", WARNING, "Check AddBQuad.")
+@check("input", "drag_coefficient", "Check AddBQuad.")
 def _quadratic_damping(model: Model) -> Iterator[Finding]:
     hydro = model.hydro
     quadratic = np.diag(model.quadratic_damping).reshape(-1, 6).sum(axis=0)
@@ -59,7 +59,7 @@ def _quadratic_damping(model: Model) -> Iterator[Finding]:
             )
 
 
-@check("hydrodyn", "tapered_member", WARNING, "Expect differences from OpenFAST 5.0.")
+@check("hydrodyn", "tapered_member", "Expect differences from OpenFAST 5.0.")
 def _tapered_members(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     """Two defects of HydroDyn that fowtio does not reproduce."""
     members = hydrodyn.members
@@ -102,7 +102,6 @@ def _in_waves(model: Model) -> HydroCoefficients:
 @check(
     "input",
     "coefficient_repair",
-    WARNING,
     "Recompute these frequencies, with a lid if they are irregular. "
     "HydroRepair False keeps finite values as they are.",
 )
@@ -113,14 +112,14 @@ def _repairs(model: Model) -> Iterator[Finding]:
             yield WARNING if in_waves else INFO, f"Hydrodynamic coefficients: {text}."
 
 
-@check("input", "coefficient_assumption", WARNING, "")
+@check("input", "coefficient_assumption", "")
 def _assumptions(model: Model) -> Iterator[Finding]:
     for text, omega in model.hydro.notes:
         if omega is None:
             yield f"Hydrodynamic coefficients: {text}."
 
 
-@check("input", "added_mass", WARNING, "Check the radiation data (.1) and their length scale.")
+@check("input", "added_mass", "Check the radiation data (.1) and their length scale.")
 def _added_mass(model: Model) -> Iterator[Finding]:
     """Published WAMIT data are symmetric within 3 %; added mass can be locally negative."""
     hydro = model.hydro
@@ -142,7 +141,7 @@ def _added_mass(model: Model) -> Iterator[Finding]:
             yield f"The largest added mass is {ratio.max():.3g} times the displaced mass."
 
 
-@check("input", "radiation_damping", WARNING, "Check the radiation data (.1).")
+@check("input", "radiation_damping", "Check the radiation data (.1).")
 def _radiation_damping(model: Model) -> Iterator[Finding]:
     """Rounding and panels leave up to 1 % in published data."""
     hydro = model.hydro
@@ -162,12 +161,7 @@ def _radiation_damping(model: Model) -> Iterator[Finding]:
         yield difference, text
 
 
-@check(
-    "input",
-    "haskind",
-    WARNING,
-    "Check that the .1 and .3 files have the same hull and length scale.",
-)
+@check("input", "haskind", "Check that the .1 and .3 files have the same hull and length scale.")
 def _haskind(model: Model) -> Iterator[Finding]:
     """Published data meet the relation within 20 %."""
     hydro = model.hydro
@@ -184,9 +178,7 @@ def _haskind(model: Model) -> Iterator[Finding]:
         )
 
 
-@check(
-    "input", "kramers_kronig", WARNING, "Check that added mass and damping come from the same run."
-)
+@check("input", "kramers_kronig", "Check that added mass and damping come from the same run.")
 def _causality(model: Model) -> Iterator[Finding]:
     """Published data agree within 30 %, also where they end early."""
     hydro = _in_waves(model)
@@ -207,7 +199,7 @@ def _causality(model: Model) -> Iterator[Finding]:
         )
 
 
-@check("hydrodyn", "another_hull", WARNING, "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
+@check("hydrodyn", "another_hull", "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
 def _another_hull(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     """Members that pierce the water describe the hull: volume and water-plane must be theirs."""
     hydro = model.hydro
@@ -237,7 +229,7 @@ def _another_hull(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
                 )
 
 
-@check("input", "another_hull", WARNING, "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
+@check("input", "another_hull", "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
 def _long_waves(model: Model) -> Iterator[Finding]:
     """In long waves a hull moves with the water, so the forces follow from mass and stiffness."""
     hydro = model.hydro

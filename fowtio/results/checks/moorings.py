@@ -2,53 +2,73 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING
+from fowtio.alerts import INFO
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.hull import basin_scale, cube_side, member_draft
 from fowtio.results.checks.registry import Finding, check
 from model.mooring.spans import omitted_tension, solve_spans
-from model.mooring.system import line_profiles, mooring_state
+from model.mooring.system import MooringState, MooringSystem, line_profiles, mooring_state
 from model.sizing.damage import power_cables
 
 _FIBRE_DENSITY = 2000.0  # kg/m³; polyester has 1380
 
 
-@check("input", "anchors", WARNING, "Check WtrDpth and column Z of the anchors.")
-def _anchors(model: Model) -> Iterator[Finding]:
-    mooring = model.mooring
-    if mooring is None:
-        return
+def _listed(names: Sequence[object], chosen: Iterable[int]) -> str:
+    """Return the names of some lines or points."""
+    return ", ".join(str(names[k]) for k in chosen)
+
+
+def _if_moored(find: Callable[[Model, MooringSystem], Iterator[Finding]]) -> Callable:
+    """Give a check of the input the moorings of the model, and skip it without any."""
+    return lambda model: () if model.mooring is None else find(model, model.mooring)
+
+
+def _in_equilibrium(
+    find: Callable[[MooringSystem, MooringState, str], Iterator[Finding]],
+) -> Callable:
+    """Give a check the moorings of an operating point, their state and its label, if it has any."""
+
+    def at_point(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+        if point.system.mooring is not None and point.mean.mooring is not None:
+            yield from find(point.system.mooring, point.mean.mooring, point.label.lower())
+
+    return at_point
+
+
+@check("input", "anchors", "Check WtrDpth and column Z of the anchors.")
+@_if_moored
+def _anchors(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     height = mooring.position[:, 2] + mooring.depth_at(mooring.position)
     limit = max(basin_scale(model), 0.01 * mooring.depth)
-    raised = [k for k, x in enumerate(mooring.point_kind) if x == "fixed" and height[k] > limit]
+    raised = [k for k in mooring.points["fixed"] if height[k] > limit]
     if raised:
         (first, *others), names = raised, mooring.point_names
-        also = f"; also above it: {', '.join(str(names[k]) for k in others)}" if others else ""
+        also = f"; also above it: {_listed(names, others)}" if others else ""
         yield (
             f"Anchor {names[first]} (Z = {mooring.position[first, 2]:.4g} m) is "
             f"{height[first]:.4g} m above the seabed (WtrDpth){also}."
         )
 
 
-@check("input", "mooring_depth", WARNING, "Check WtrDpth of the deck and of its mooring file.")
-def _depth(model: Model) -> Iterator[Finding]:
+@check("input", "mooring_depth", "Check WtrDpth of the deck and of its mooring file.")
+@_if_moored
+def _depth(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """A mooring file can have a depth of its own; 1 % is a sloping seabed or the tide."""
-    depth = model.depth if model.mooring is None else model.mooring.depth
+    depth = mooring.depth
     if abs(depth - model.depth) > 0.01 * model.depth:
         yield f"The moorings are in {depth:g} m of water, the hull in {model.depth:g} m (WtrDpth)."
 
 
-@check("input", "constants", WARNING, "Use the same values for moorings and hydrodynamics.")
-def _constants(model: Model) -> Iterator[Finding]:
+@check("input", "constants", "Use the same values for moorings and hydrodynamics.")
+@_if_moored
+def _constants(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Rounded values differ by less than 1 %; fresh water and sea water differ by 2.5 %."""
-    if (mooring := model.mooring) is None:
-        return
     for name, own, hull, unit in (
         ("Water density", mooring.density, model.density, "kg/m³"),
         ("Gravity", mooring.gravity, model.gravity, "m/s²"),
@@ -58,19 +78,14 @@ def _constants(model: Model) -> Iterator[Finding]:
             yield abs(own / hull - 1), text
 
 
-@check("input", "fairleads", WARNING, "Check the coordinates of the fairleads.")
-def _fairleads(model: Model) -> Iterator[Finding]:
+@check("input", "fairleads", "Check the coordinates of the fairleads.")
+@_if_moored
+def _fairleads(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Fairleads are on the hull; on reference floaters, within two cube roots of volume."""
-    mooring = model.mooring
-    if mooring is None:
-        return
     side, keel = cube_side(model.hydro), member_draft(model)
     freeboard = max(model.tower.base_height, 0.0)
-    for name, kind, (x, y, z) in zip(
-        mooring.point_names, mooring.point_kind, mooring.position, strict=True
-    ):
-        if kind != "vessel":
-            continue
+    for k in mooring.points["vessel"]:
+        name, (x, y, z) = mooring.point_names[k], mooring.position[k]
         if z > freeboard + 0.01 or (keel > 0 and z < -1.2 * keel):
             where = f"the hull reaches from {-keel:.3g} m to {freeboard:.3g} m"
             yield f"Fairlead {name} is at z = {z:.4g} m; {where}."
@@ -78,12 +93,10 @@ def _fairleads(model: Model) -> Iterator[Finding]:
             yield f"Fairlead {name} is {np.hypot(x, y):.4g} m from the tower axis."
 
 
-@check("input", "asymmetric_moorings", WARNING, "Check for a missing line or a wrong property.")
-def _asymmetric(model: Model) -> Iterator[Finding]:
+@check("input", "asymmetric_moorings", "Check for a missing line or a wrong property.")
+@_if_moored
+def _asymmetric(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Spread moorings of floating turbines balance; a missing one of eight lines leaves 12 %."""
-    mooring = model.mooring
-    if mooring is None:
-        return
     try:
         state = mooring_state(mooring, np.zeros(6))
     except ValueError:  # the mean position reports it
@@ -107,12 +120,10 @@ def _asymmetric(model: Model) -> Iterator[Finding]:
             yield INFO, f"The lines differ in {name.replace('_', ' ')}: {span}."
 
 
-@check("input", "line_properties", WARNING, "Check mass, diameter, EA and length of the lines.")
-def _line_properties(model: Model) -> Iterator[Finding]:
+@check("input", "line_properties", "Check mass, diameter, EA and length of the lines.")
+@_if_moored
+def _line_properties(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Mooring lines are between fibre rope and steel; EA over mass is that of the material."""
-    mooring = model.mooring
-    if mooring is None:
-        return
     mass, stiffness = mooring.mass_per_length, mooring.axial_stiffness
     area, friction = np.pi / 4 * mooring.diameter**2, mooring.seabed_friction
     density, ratio = mass / area, stiffness / mass
@@ -125,21 +136,18 @@ def _line_properties(model: Model) -> Iterator[Finding]:
     ):
         if np.any(bad):
             k = np.flatnonzero(bad)
-            lines = ", ".join(str(mooring.line_names[i]) for i in k)
+            lines = _listed(mooring.line_names, k)
             subject = f"Line {lines} has" if len(k) == 1 else f"Lines {lines} have"
             yield f"{subject} {text} {values[k[0]]:.4g} {unit}".rstrip() + "."
 
 
-@check("point", "mooring_lines", WARNING, "Check length and mass of the lines, and the anchors.")
-def _lines(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+@check("point", "mooring_lines", "Check length and mass of the lines, and the anchors.")
+@_in_equilibrium
+def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[Finding]:
     """Chain and wire break below 2 % strain, and fibre ropes at 10 to 25 %.
 
     Drag anchors are laid for little or no uplift.
     """
-    state, mooring = point.mean.mooring, point.system.mooring
-    if state is None or mooring is None:
-        return
-    where = point.label.lower()
     strain = state.fairlead_tension / mooring.axial_stiffness
     beyond = np.zeros(len(strain), dtype=bool)
     for k, curve in enumerate(mooring.strain_curves):
@@ -151,7 +159,7 @@ def _lines(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     weight = mooring.weight_per_length * mooring.length
     hangs = (weight > 0.1 * state.fairlead_tension) & ~power_cables(mooring)  # unlike tendons
     slack = state.fairlead_horizontal < 0.02 * state.fairlead_tension
-    anchored = np.array([mooring.point_kind[k] == "fixed" for k in mooring.end_a])
+    anchored = np.isin(mooring.end_a, mooring.points["fixed"])
     for lines, _ in mooring.legs:  # a leg that is mostly fibre rope is taut by design
         anchored[lines] &= (mooring.length * fibre)[lines].sum() < mooring.length[lines].sum() / 2
     uplift = np.where(anchored, np.degrees(state.anchor_uplift_angle), 0.0)
@@ -162,22 +170,20 @@ def _lines(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         (hangs & (uplift > 10), f"lifted off the seabed, {uplift.max():.0f}° at the anchor"),
     ):
         if np.any(bad):
-            names = ", ".join(str(mooring.line_names[k]) for k in np.flatnonzero(bad))
+            names = _listed(mooring.line_names, np.flatnonzero(bad))
             subject = f"Line {names} is" if np.sum(bad) == 1 else f"Lines {names} are"
             yield f"{subject} {text} ({where})."
 
 
-@check("point", "mooring_buoy", WARNING, "Use a smaller buoy, or shorter lines.")
-def _emerged(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+@check("point", "mooring_buoy", "Use a smaller buoy, or shorter lines.")
+@_in_equilibrium
+def _emerged(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[Finding]:
     """Free points, rods, bodies and lines keep their whole buoyancy at any height."""
-    state, mooring = point.mean.mooring, point.system.mooring
-    if state is None or mooring is None:
-        return
     free = mooring.points["connect"]
     if len(above := free[state.point_position[free, 2] > 0]):
-        names = ", ".join(str(mooring.point_names[k]) for k in above)
+        names = _listed(mooring.point_names, above)
         yield (
-            f"Point {names} of the moorings is above the water ({point.label.lower()}), but has "
+            f"Point {names} of the moorings is above the water ({where}), but has "
             "the buoyancy of a submerged point."
         )
     buoyant = np.flatnonzero(mooring.weight_per_length < 0)
@@ -185,33 +191,31 @@ def _emerged(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     for k in (k for k in buoyant if height[k].max() > max(0.0, *height[k, [0, -1]])):
         yield (
             f"Line {mooring.line_names[k]} rises {height[k].max():.3g} m above the water "
-            f"({point.label.lower()}), but has the buoyancy of a submerged line."
+            f"({where}), but has the buoyancy of a submerged line."
         )
 
 
-@check(
-    "point", "line_current", WARNING, "Simulate the load case in the time domain (fowtio openfast)."
-)
-def _light_lines(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+@check("point", "line_current", "Simulate the load case in the time domain (fowtio openfast).")
+@_in_equilibrium
+def _light_lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[Finding]:
     """The drag of a current on a slack fibre rope can exceed its weight."""
-    state, mooring = point.mean.mooring, point.system.mooring
-    if state is None or mooring is None or mooring.flow is None:
+    if mooring.flow is None:
         return
     omitted = omitted_tension(mooring, solve_spans(mooring, state.point_position))
     if len(lines := np.flatnonzero((omitted > 0.05) & ~power_cables(mooring))):
-        names = ", ".join(str(mooring.line_names[k]) for k in lines)
+        names = _listed(mooring.line_names, lines)
         yield (
             omitted[lines].max(),
-            f"The current deflects line {names} sideways ({point.label.lower()}). Its drag acts to "
+            f"The current deflects line {names} sideways ({where}). Its drag acts to "
             "first order only, so the mean tension is too low by more than 5 %.",
         )
 
 
-@check("point", "bathymetry", WARNING, "Divide the line at a free point near its touchdown point.")
-def _uneven_seabed(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+@check("point", "bathymetry", "Divide the line at a free point near its touchdown point.")
+@_in_equilibrium
+def _uneven_seabed(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[Finding]:
     """A seabed that is higher by 1 % of the depth changes the tension by about as much."""
-    state, mooring = point.mean.mooring, point.system.mooring
-    if state is None or mooring is None or mooring.bathymetry is None:
+    if mooring.bathymetry is None:
         return
     spans = solve_spans(mooring, state.point_position)
     part, (first, last) = np.linspace(0, 1, 101), spans.touchdown.T[..., None]
@@ -222,11 +226,11 @@ def _uneven_seabed(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         yield (
             error[k] / mooring.depth,
             f"Line {mooring.line_names[k]} lies on a straight seabed between its ends, from which "
-            f"the bathymetry differs by {error[k]:.3g} m ({point.label.lower()}).",
+            f"the bathymetry differs by {error[k]:.3g} m ({where}).",
         )
 
 
-@check("loads", "cable", WARNING, "Change the length or the buoyancy of the cable.")
+@check("loads", "cable", "Change the length or the buoyancy of the cable.")
 def _cables(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """The limits are the user's. A cable in compression can buckle, which the model omits."""
     options = model.options
@@ -245,14 +249,19 @@ def _cables(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             yield f"{line} is expected to bend to a radius of {radius:.3g} m, below CableRadius."
 
 
-@check("input", "cable_limits", INFO, "Give the cable an EI in a MoorDyn file, with dynamic lines.")
+@check(
+    "input",
+    "cable_limits",
+    "Give the cable an EI in a MoorDyn file, with dynamic lines.",
+    severity=INFO,
+)
 def _unused_limits(model: Model) -> Iterator[Finding]:
     given = model.options.cable_tension or model.options.cable_radius
     if given and not (model.mooring and model.mooring.cables.any()):
         yield "CableTension and CableRadius have no effect: no dynamic line has an EI."
 
 
-@check("input", "no_moorings", WARNING, "Name the mooring file in the deck (CompMooring).")
+@check("input", "no_moorings", "Name the mooring file in the deck (CompMooring).")
 def _no_moorings(model: Model) -> Iterator[Finding]:
     if model.mooring is None:
         yield "The deck has no moorings: the floater drifts freely in surge, sway and yaw."

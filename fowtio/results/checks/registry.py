@@ -12,7 +12,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import Alert, severity_of
+from fowtio.alerts import WARNING, Alert, severity_of
 
 Finding = str | tuple[str | float, str] | tuple[str | float, str, str]
 """A sentence, or a rank and a sentence, or these and a remedy of its own.
@@ -53,7 +53,7 @@ CHECKS: dict[str, list[PlausibilityCheck]] = {  # by subject, with the arguments
 }
 
 
-def check(subject: str, code: str, severity: str, remedy: str) -> Callable:
+def check(subject: str, code: str, remedy: str, severity: str = WARNING) -> Callable:
     """Return a decorator that registers a check under a subject of `CHECKS`."""
 
     def register(find: Callable[..., Iterator[Finding]]) -> Callable[..., Iterator[Finding]]:

@@ -37,7 +37,7 @@ _STIFFENING_EFFECT = 0.035  # per unit of that ratio above 1, scaled from 7 % at
 _CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to drag surely reaches
 
 
-@check("loads", "unstable", ERROR, "Check the damping.")
+@check("loads", "unstable", "Check the damping.", severity=ERROR)
 def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Drag limits an unstable motion; a small limit cycle is negligible in waves."""
     system, modes = item.point.system, item.point.modes
@@ -115,7 +115,7 @@ def _has_drag(point: OperatingPoint) -> bool:
     return bool(len(point.system.drag) or np.any(point.system.quadratic_damping))
 
 
-@check("loads", "rotor_convergence", WARNING, "Check the controller gains; compare with OpenFAST.")
+@check("loads", "rotor_convergence", "Check the controller gains; compare with OpenFAST.")
 def _rotor_convergence(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """The passes do not converge if the controller drives a strong limit cycle."""
     if item.rotor is not None and not item.rotor.residual < PASS_TOLERANCE:
@@ -130,7 +130,7 @@ _SHUTDOWN = 1.2
 """Of the rated speed, as SD_MaxGenSpd in ROSCO's file of the MHK RM1 turbine."""
 
 
-@check("loads", "overspeed", WARNING, "Check gains and floating feedback of the controller.")
+@check("loads", "overspeed", "Check gains and floating feedback of the controller.")
 def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A shutdown changes the loads, and is not modelled."""
     if item.rotor is None or item.point.controlled is None:
@@ -149,7 +149,7 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-@check("loads", "undamped", WARNING, "Add drag: members with Cd, or AddBQuad.")
+@check("loads", "undamped", "Add drag: members with Cd, or AddBQuad.")
 def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Without drag a resonance has radiation damping alone, which is near zero for slow motions."""
     if _has_drag(item.point) and model.options.drag_model != "none":
@@ -174,7 +174,7 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-@check("loads", "large_motion", WARNING, f"The model is linear. {_SIMULATE}")
+@check("loads", "large_motion", f"The model is linear. {_SIMULATE}")
 def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Beyond 15° the restoring moment of usual hulls is nonlinear; beyond 60° they capsize."""
     largest, case_name = item.largest, item.case.name
@@ -195,7 +195,7 @@ def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-@check("loads", "air_gap", WARNING, "Raise the tower base, or leave the load case out.")
+@check("loads", "air_gap", "Raise the tower base, or leave the load case out.")
 def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Crest against the tower base and trough against the keel, both in the moving hull's axes."""
     response, dofs = item.response, item.response.dofs
@@ -217,7 +217,7 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         yield f"The keel, {keel:.1f} m deep, leaves the water in {case_name!r}."
 
 
-@check("loads", "slack_line", WARNING, f"Slack lines cause snap loads. {_SIMULATE}")
+@check("loads", "slack_line", f"Slack lines cause snap loads. {_SIMULATE}")
 def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if model.mooring is not None:
         yield from slack_lines(item.statistics, model.mooring.line_names, item.case.name)
@@ -239,7 +239,7 @@ def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Ite
         )
 
 
-@check("loads", "stiffening", WARNING, _SIMULATE)
+@check("loads", "stiffening", _SIMULATE)
 def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A linear model gives the floater one natural period, whatever its offset.
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from fowtio.alerts import INFO, WARNING
+from fowtio.alerts import INFO
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.turbine.selection import turbine_model
@@ -15,7 +15,7 @@ _SIMULATE = "Simulate the load case in the time domain (fowtio openfast)."
 TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
 
 
-@check("point", "rotor_geometry", WARNING, "Check BlSpn in AeroDyn's blade file, and TipRad.")
+@check("point", "rotor_geometry", "Check BlSpn in AeroDyn's blade file, and TipRad.")
 def _blade_length(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """The aerodynamic blades of the public decks end within 0.3 % of the structural ones."""
     if model.aerodynamics is None or not point.wind_speed:
@@ -31,7 +31,6 @@ def _blade_length(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 @check(
     "point",
     "open_loop",
-    WARNING,
     "For a closed loop, linearise with a free generator and name the controller (ControllerFile).",
 )
 def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
@@ -48,7 +47,7 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         yield INFO, f"{held}.", ""
 
 
-@check("point", "turbulent_wake", WARNING, _SIMULATE)
+@check("point", "turbulent_wake", _SIMULATE)
 def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Beyond this induction the thrust follows an empirical relation, on which codes differ."""
     if (induction := point.system.linear_turbine.lull_induction) > TURBULENT_WAKE:
@@ -59,7 +58,7 @@ def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         )
 
 
-@check("point", "idling_at_rest", WARNING, "Add a load case with Turbine parked and no Azimuth.")
+@check("point", "idling_at_rest", "Add a load case with Turbine parked and no Azimuth.")
 def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """A rotor stops where its torque changes sign; the model averages over a revolution."""
     if point.system.linear_turbine.may_stop:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.alerts import ERROR, INFO
 from fowtio.analysis.model import Model
 from fowtio.results.checks.hull import draft
 from fowtio.results.checks.registry import Finding, check
@@ -16,7 +16,6 @@ _DEEPER = 0.1  # fraction of the depth that changes the length and pretension of
 @check(
     "site",
     "site_depth",
-    WARNING,
     "Use a deck with moorings for this depth, or correct WaterDepth in the site file.",
 )
 def _site_depth(model: Model, site: Site) -> Iterator[Finding]:
@@ -30,7 +29,7 @@ def _site_depth(model: Model, site: Site) -> Iterator[Finding]:
         )
 
 
-@check("site", "site_hub", INFO, "")
+@check("site", "site_hub", "", severity=INFO)
 def _site_hub(model: Model, site: Site) -> Iterator[Finding]:
     """A hundredth of the height changes the wind by 0.1 %."""
     height = model.structure.hub_height

@@ -6,14 +6,13 @@ from collections.abc import Iterator
 
 import numpy as np
 
-from fowtio.alerts import WARNING
 from fowtio.analysis.model import Model
 from fowtio.results.checks.hull import basin_scale, cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from model.turbine.structure.turbine import Rotor, TurbineStructure
 
 
-@check("input", "gyration", WARNING, "Check PtfmRIner, PtfmPIner and PtfmYIner.")
+@check("input", "gyration", "Check PtfmRIner, PtfmPIner and PtfmYIner.")
 def _gyration(model: Model) -> Iterator[Finding]:
     """No rigid body has an inertia above the sum of the other two.
 
@@ -37,7 +36,7 @@ def _gyration(model: Model) -> Iterator[Finding]:
             )
 
 
-@check("input", "centre_of_mass", WARNING, "Check PtfmCMxt, PtfmCMyt and PtfmCMzt.")
+@check("input", "centre_of_mass", "Check PtfmCMxt, PtfmCMyt and PtfmCMzt.")
 def _centre_of_mass(model: Model) -> Iterator[Finding]:
     """The platform's mass is between its keel and the tower base."""
     x, y, z = model.platform.centre
@@ -51,12 +50,12 @@ def _centre_of_mass(model: Model) -> Iterator[Finding]:
         yield f"The platform's centre of mass is {np.hypot(x, y):.3g} m from the tower axis."
 
 
-@check("input", "rotor_mass", WARNING, "Check the masses of nacelle, hub and blades.")
+@check("input", "rotor_mass", "Check the masses of nacelle, hub and blades.")
 def _rotor_mass(model: Model) -> Iterator[Finding]:
     """Reference turbines from 1.5 to 22 MW have 18 to 28 kg per square metre of the rotor."""
     structure = model.structure
     rotor = structure.rotor
-    mass = structure.nacelle.mass + rotor.hub_mass + rotor.blades * float(np.sum(rotor.node_mass))
+    mass = structure.nacelle.mass + rotor.hub_mass + rotor.blades * rotor.node_mass.sum()
     area = np.pi / 4 * rotor.diameter**2
     if not model.equivalent_structure and not 10 < mass / area / basin_scale(model) < 60:
         yield (
@@ -65,12 +64,12 @@ def _rotor_mass(model: Model) -> Iterator[Finding]:
         )
 
 
-@check("input", "rotor_geometry", WARNING, "Check OverHang, ShftTilt, PreCone, Twr2Shft, HubRad.")
+@check("input", "rotor_geometry", "Check OverHang, ShftTilt, PreCone, Twr2Shft, HubRad.")
 def _rotor_geometry(model: Model) -> Iterator[Finding]:
     """Reference turbines from 5 to 22 MW reach half of these limits at most."""
     structure = model.structure
     rotor = structure.rotor
-    blades = rotor.blades * float(np.sum(rotor.node_mass))
+    blades = rotor.blades * rotor.node_mass.sum()
     if _is_lumped(structure):
         return
     radius, (forward, _, above) = rotor.diameter / 2, rotor.apex
@@ -87,7 +86,7 @@ def _rotor_geometry(model: Model) -> Iterator[Finding]:
         ("rotor centre is {} m above the tower top", above, 0.15),
         (
             "nacelle's centre of mass is {} m from the tower top",
-            _length(structure.nacelle.centre),
+            np.linalg.norm(structure.nacelle.centre),
             0.2,
         ),
         ("hub has a radius of {} m", rotor.node_radius[0], 0.15),
@@ -101,32 +100,28 @@ def _rotor_geometry(model: Model) -> Iterator[Finding]:
 
 def _is_lumped(structure: TurbineStructure) -> bool:
     """Return whether the rotor's mass is part of the nacelle's, as in decks of model tests."""
-    return float(np.sum(structure.rotor.node_mass)) <= 1e-5 * structure.nacelle.mass
-
-
-def _length(vector: np.ndarray) -> float:
-    return float(np.linalg.norm(vector))
+    return structure.rotor.node_mass.sum() <= 1e-5 * structure.nacelle.mass
 
 
 def _gyration_radius(rotor: Rotor) -> float:
     return float(np.sqrt(max(rotor.hub_inertia, 0.0) / max(rotor.hub_mass, 1e-6)))
 
 
-@check("input", "blade_masses", WARNING, "Check BMassDen and AdjBlMs of the blade files.")
+@check("input", "blade_masses", "Check BMassDen and AdjBlMs of the blade files.")
 def _blade_mass(model: Model) -> Iterator[Finding]:
     """Blades of 1.5 to 22 MW turbines weigh 0.03 to 0.1 kg per cubic metre of their length cubed.
 
     Shorter ones are heavier.
     """
     rotor = model.rotor
-    mass, length = float(np.sum(rotor.node_mass)), rotor.diameter / 2
+    mass, length = rotor.node_mass.sum(), rotor.diameter / 2
     if not _is_lumped(model.structure) and not 0.015 < mass / length**3 < (
         0.2 if length > 30 else 1.0
     ):
         yield f"A blade of {length:.3g} m weighs {mass / 1e3:.3g} t."
 
 
-@check("input", "tower", WARNING, "Check the tower file: density, stiffness, damping, tuners.")
+@check("input", "tower", "Check the tower file: density, stiffness, damping, tuners.")
 def _tower(model: Model) -> Iterator[Finding]:
     """Towers are steel or concrete tubes: EI over mass density is E r²/2 over the density."""
     if model.equivalent_structure:
@@ -150,7 +145,7 @@ def _tower(model: Model) -> Iterator[Finding]:
             yield f"A tuner of the tower's stiffness is {value:g}."
 
 
-@check("input", "tower_height", WARNING, "Check TowerHt, TowerBsHt and TipRad.")
+@check("input", "tower_height", "Check TowerHt, TowerBsHt and TipRad.")
 def _tower_height(model: Model) -> Iterator[Finding]:
     """A blade tip below 10 m above still water meets waves; OC4's is 27 m high."""
     structure = model.structure

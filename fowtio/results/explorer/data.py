@@ -24,6 +24,7 @@ from fowtio.results.inputs import origin
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import conditions_label
 from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
 from model.loads.channels import MOTION_CHANNELS, spectra_by_cause
 from model.mooring.system import line_profiles, mooring_state
 
@@ -156,17 +157,17 @@ def _operating_point(result: LoadCaseResult) -> dict[str, Any]:
 
 def _modes(point: OperatingPoint) -> list[dict[str, Any]]:
     """Return name, period [s], damping ratio and platform motion of the modes."""
-    modes, dofs = point.modes, point.system.dofs
-    shown = [dofs.index(d) if d in dofs else None for d in PLATFORM_DOFS]
+    modes = point.modes
+    shapes = reindex(modes.shape.T, point.system.dofs, PLATFORM_DOFS)
     return [
         {
             "label": dof_label(name),
             "period": 2 * np.pi / frequency,
             "damping": damping,
-            "shape": [[0.0, 0.0] if k is None else [s[k].real, s[k].imag] for k in shown],
+            "shape": [[motion.real, motion.imag] for motion in shape],
         }
-        for name, frequency, damping, s in zip(
-            modes.names, modes.frequency, modes.damping_ratio, modes.shape.T, strict=True
+        for name, frequency, damping, shape in zip(
+            modes.names, modes.frequency, modes.damping_ratio, shapes, strict=True
         )
     ]
 

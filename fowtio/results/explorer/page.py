@@ -102,8 +102,3 @@ def _page_data(assemblies: Sequence[OperatingPoints], brief: bool) -> dict:
             for name, unit in units.items()
         ],
     }
-
-
-def write_beside_report(model: OperatingPoints, path: Path) -> Path:
-    """Write the brief explorer of a study beside its report."""
-    return write_explorer([model], path, brief=True)

@@ -262,6 +262,12 @@ def _plots(xs: dict[Campbell, np.ndarray], styles: dict[str, int], x: Axis) -> l
     ]
 
 
+def _turning(diagram: Campbell, speeds: np.ndarray) -> tuple[list[int], np.ndarray]:
+    """Return the points with a turning rotor in the order of their `speeds`, and 1P there [Hz]."""
+    turning = [k for k in np.argsort(speeds) if abs(diagram.rotor_speed[k]) > STANDSTILL]
+    return turning, np.abs(diagram.rotor_speed[turning]) / (2 * np.pi)
+
+
 def rotor_crossings(
     diagram: Campbell, speeds: np.ndarray, rows: Sequence[int], orders: Sequence[int]
 ) -> np.ndarray:
@@ -269,8 +275,7 @@ def rotor_crossings(
 
     The modes are `rows` of the diagram. They are linear between the `speeds` (p,) of its points.
     """
-    turning = [k for k in np.argsort(speeds) if abs(diagram.rotor_speed[k]) > STANDSTILL]
-    rotor = np.abs(diagram.rotor_speed[turning]) / (2 * np.pi)
+    turning, rotor = _turning(diagram, speeds)
     crossings = []
     for row, order in product(rows, orders):
         frequency = diagram.frequency_hz[row, turning]
@@ -321,10 +326,10 @@ def _labelled(curves: list[Curve], marks: list[Curve], x: Axis, y: Axis) -> Plot
 
 def _rotor_frequency(diagram: Campbell, at: np.ndarray, x: Axis) -> tuple[np.ndarray, np.ndarray]:
     """Return a fine grid over the operating points with a turning rotor, and 1P on it [Hz]."""
-    turning = [k for k in np.argsort(at) if abs(diagram.rotor_speed[k]) > STANDSTILL]
+    turning, hertz = _turning(diagram, at)
     if not turning:
         return np.zeros(0), np.zeros(0)
-    at, hertz = at[turning], np.abs(diagram.rotor_speed[turning]) / (2 * np.pi)
+    at = at[turning]
     start = at[0] if np.ptp(at) else at[0] - 0.1 * (x.high - x.low)
     grid = np.union1d(at, np.linspace(start, at[-1], 100))
     return grid, np.interp(grid, at, hertz)

@@ -48,20 +48,21 @@ def modes_document(assembly: OperatingPoints) -> Document:
         "periods use the added mass at the frequency of each mode; period_infinite_added_mass_s "
         "uses the infinite-frequency added mass, as a linearisation without radiation memory does"
     )
+    diagram, path = assembly_campbell(assembly), study_path(assembly)
     data = {
         "units": {"wind_speed": "m/s"},
-        "case": study_path(assembly),
+        "case": path,
         "modes": points[0]["modes"],
         "operating_points": points,
         "notes": [note],
+        "campbell": diagram,
     }
     periods = [
         tables.natural_periods(assembly, without_memory=True),
         tables.published_periods(assembly),
     ]
-    diagram, path = assembly_campbell(assembly), study_path(assembly)
     return replace(
-        _model_document(assembly, data | {"campbell": diagram}),
+        _model_document(assembly, data),
         summary=[tables.periods_by_point(assembly), tables.damping_by_point(assembly)],
         name="modes",
         title=origin(assembly.model)["title"],

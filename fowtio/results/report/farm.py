@@ -13,8 +13,8 @@ from fowtio.alerts import counted, has_errors, notes_of, plausibility
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint
 from fowtio.atomic import slug
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
-from fowtio.report.quantities import del_note, display_unit, dof_label
-from fowtio.report.table import Table, columns, damping_cell, joined
+from fowtio.report.quantities import del_note
+from fowtio.report.table import Table, columns, damping_cell, joined, table_of_records
 from fowtio.results import tables
 from fowtio.results.farm import FarmResults, assemble_farm
 from fowtio.results.inputs import input_files
@@ -25,7 +25,6 @@ from fowtio.results.report.workbook import statistics_sheet
 from fowtio.study.building.farm import build_farm
 from fowtio.study.study_file import Study
 from model.conventions import PLATFORM_DOFS, dof_unit
-from model.dynamics.modes import Modes
 from model.mooring.system import MooringState
 from model.system.assemble import SHAPE_LEVER
 from model.system.farm import LineGroup
@@ -81,7 +80,7 @@ def farm_document(results: FarmResults, name: str) -> Document:
             ),
             ("Settings", [tables.settings_table(results.settings)]),
         ],
-        drawings=lambda: farm_drawings(results),
+        drawings=lambda: farm_drawings(results, _points(results)),
     )
 
 
@@ -138,25 +137,14 @@ def _layout(results: FarmResults) -> Table:
 
 
 def _offsets(results: FarmResults) -> Table:
-    units = {dof: display_unit(dof_unit(dof)) for dof in PLATFORM_DOFS}
-    return Table(
-        name="mean_offsets",
-        title="Mean offsets without waves",
-        columns=columns(
-            "Load case | Floater | Wind [m/s]", *(f"{dof_label(d)} [{units[d][0]}]" for d in units)
-        ),
-        rows=tuple(
-            (
-                label,
-                name,
-                own.wind_speed,
-                *(own.mean_offset.get(d, 0.0) * units[d][1] for d in units),
-            )
-            for point, label in _points(results).items()
-            for name, own in zip(results.farm.names, point.points, strict=True)
-        ),
-        note=f"The coupled equilibrium in the mean wind and current. {_AXES}",
-    )
+    rows = [
+        {"Load case": label, "Floater": name, "Wind [m/s]": own.wind_speed}
+        | tables.offset_cells(own, PLATFORM_DOFS)
+        for point, label in _points(results).items()
+        for name, own in zip(results.farm.names, point.points, strict=True)
+    ]
+    note = f"The coupled equilibrium in the mean wind and current. {_AXES}"
+    return table_of_records("mean_offsets", "Mean offsets without waves", rows, note)
 
 
 def _shape(point: FarmPoint, k: int) -> dict[str, complex]:
@@ -171,24 +159,24 @@ def _largest(shape: dict[str, complex]) -> str:
     return ", ".join(f"{d} {np.copysign(abs(v), v.real):+.2f}" for d, v in largest if abs(v) > 0.1)
 
 
-def _mode_cells(modes: Modes, k: int) -> tuple[float, float, float]:
-    hertz = float(modes.frequency[k]) / (2 * np.pi)
-    return 1 / hertz, hertz, damping_cell(modes.damping_ratio[k])
-
-
-_MODE_COLUMNS = "Period [s] | Frequency [Hz] | Damping without drag [%]"
+def _hertz(point: FarmPoint) -> list[float]:
+    return (point.modes.frequency / (2 * np.pi)).tolist()
 
 
 def _periods(results: FarmResults) -> Table:
+    rows = []
+    for point, label in _points(results).items():
+        for k, hertz in enumerate(_hertz(point)):
+            damping = damping_cell(point.modes.damping_ratio[k])
+            rows.append((label, 1 / hertz, hertz, damping, _largest(_shape(point, k))))
     return Table(
         name="natural_periods",
         title="Natural periods of the coupled platform motions",
-        columns=columns("Load case", _MODE_COLUMNS, "Largest components"),
-        rows=tuple(
-            (label, *_mode_cells(point.modes, k), _largest(_shape(point, k)))
-            for point, label in _points(results).items()
-            for k in range(len(point.modes.names))
+        columns=columns(
+            "Load case | Period [s] | Frequency [Hz] | Damping without drag [%] | "
+            "Largest components"
         ),
+        rows=tuple(rows),
         note=f"Components are in the axes of each floater, rotations times {SHAPE_LEVER:g} m. "
         "Equal signs mean a phase difference below 90°.",
     )
@@ -237,22 +225,20 @@ def _key_figures(results: FarmResults) -> Table:
         (name, tables.summary([item.floaters[name] for item in results]))
         for name in results.farm.names
     ]
-    return replace(joined("farm_summary", "Key figures", "Floater", each), note=each[0][1].note)
+    return joined("farm_summary", "Key figures", "Floater", each)
 
 
 def _tensions(item: FarmCaseResult) -> Table | None:
     if (found := item.tensions) is None:
         return None
-    values = np.transpose([found.mean, found.std, found.maximum, found.minimum, found.equivalent])
+    values = np.array([found.mean, found.std, found.maximum, found.minimum, found.equivalent])
     return Table(
         name=f"tensions_{slug(item.case.name)}",
         title=f"Tensions of the shared moorings, {item.case.name}",
         columns=columns(
             "Channel | Mean [kN] | Std [kN] | Expected max [kN] | Expected min [kN] | DEL [kN]"
         ),
-        rows=tuple(
-            (name, *row) for name, row in zip(found.names, (values / 1e3).tolist(), strict=True)
-        ),
+        rows=tuple(zip(found.names, *(values / 1e3).tolist(), strict=True)),
         note="T[k] is the tension at end B of line k, and T_a[k] that at end A.",
     )
 
@@ -270,16 +256,16 @@ def _load_case_section(item: FarmCaseResult, results: FarmResults) -> Section:
 
 
 def _modes_data(point: FarmPoint) -> list[dict[str, Any]]:
-    keys = ("period_s", "frequency_hz")
     return [
-        dict(zip(keys, _mode_cells(point.modes, k), strict=False))
-        | {
-            "name": name,
+        {
+            "period_s": 1 / hertz,
+            "frequency_hz": hertz,
+            "name": point.modes.names[k],
             "damping_ratio": point.modes.damping_ratio[k],
             "shape": {dof: abs(value) for dof, value in _shape(point, k).items()},
             "phase": {dof: np.angle(value) for dof, value in _shape(point, k).items()},
         }
-        for k, name in enumerate(point.modes.names)
+        for k, hertz in enumerate(_hertz(point))
     ]
 
 

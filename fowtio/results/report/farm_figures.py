@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 import numpy as np
@@ -12,6 +12,7 @@ from fowtio.analysis.farm.model import Farm
 from fowtio.atomic import slug
 from fowtio.report.chart import BLUE, FULL, GREY, INK, ORANGE, SEABED, Chart, Curve, scaled_panel
 from fowtio.report.drawing import Drawing
+from fowtio.report.quantities import tension_names
 from fowtio.results.charts import Curves, spectrum_chart
 from fowtio.results.farm import FarmResults
 from fowtio.results.labelled import response_curves
@@ -21,13 +22,10 @@ from model.mooring.system import line_profiles
 _MOST_LINES = 4  # whose tension spectra are drawn
 
 
-def farm_drawings(results: FarmResults) -> Iterator[Drawing]:
-    """Yield the plan view of each operating point, and the spectra of each load case."""
-    drawn = set()
-    for case, point in zip(results.cases, results.points, strict=True):
-        if point not in drawn:
-            drawn.add(point)
-            yield plan_view(results.farm, point, case.name)
+def farm_drawings(results: FarmResults, points: Mapping[FarmPoint, str]) -> Iterator[Drawing]:
+    """Yield the plan views of labelled operating points, and the spectra of each load case."""
+    for point, label in points.items():
+        yield plan_view(results.farm, point, label)
     for item in results:
         yield from _spectra(item)
 
@@ -107,7 +105,7 @@ def _spectra(item: FarmCaseResult) -> Iterator[Drawing]:
             values=item.tension_spectra,
         )
         by_std = [names[k] for k in np.argsort(-item.tensions.std)]
-        shown = [name for name in by_std if name.startswith("T[")][:_MOST_LINES]
+        shown = tension_names(by_std)[:_MOST_LINES]
         charts["shared moorings"] = spectrum_chart([tensions], shown)
     for subject, chart in charts.items():
         yield Drawing(

@@ -18,7 +18,7 @@ from fowtio.report.quantities import (
     channel_label,
     display_unit,
     panel_label,
-    tension_channels,
+    tension_names,
     worth_drawing,
 )
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
@@ -27,6 +27,7 @@ from fowtio.results.report.coefficients import coefficient_drawing
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import conditions_label, has_rotation, has_wind
+from model.frequencies import in_band
 from model.loads.channels import ChannelResponse
 
 _MAIN = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
@@ -40,7 +41,7 @@ _PERIODS = 3.0, 35.0  # s, of linear transfer functions
 
 def drawings(assembly: OperatingPoints, loads: Sequence[LoadCaseResult]) -> Iterator[Drawing]:
     """Give all figures of a study, one after the other."""
-    tensions = _tensions(loads[0].channels.names)
+    tensions = tension_names(loads[0].channels.names)
     for where, transfers in _in_waves(loads):
         yield _linear(where, transfers, (*MOTIONS, "TwrBsMyt", "TwrBsMxt", *tensions))
         yield _logarithmic(where, transfers, MOTIONS, "motions")
@@ -64,14 +65,10 @@ def _in_waves(loads: Sequence[LoadCaseResult]) -> list[tuple[str, list[Curves]]]
     return [(where, wave_transfers(items)) for where, items in groups.items()]
 
 
-def _tensions(names: Sequence[str]) -> tuple[str, ...]:
-    return tuple(names[k] for k in tension_channels(names))
-
-
 def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) -> Drawing:
     """Return magnitudes over wave period on linear axes."""
     period = [2 * np.pi / t.omega for t in transfers]
-    inside = [(p >= _PERIODS[0]) & (p <= _PERIODS[1]) for p in period]
+    inside = [in_band(p, _PERIODS) for p in period]
     even = 2 * np.pi / np.linspace(*_PERIODS)  # the median over these ignores a narrow peak
     size = [
         np.median([np.interp(even, t.omega, h) for h in np.abs(t.values.T)], axis=1)
@@ -83,7 +80,7 @@ def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) ->
             Curve(x=p[rows], y=np.abs(t.channel(name)[rows]), label=t.label, **line_style(n))
             for n, (t, p, rows) in enumerate(zip(transfers, period, inside, strict=True))
         ]
-        panels.append(single_panel(_title(transfers[0], name, "m"), curves, x))
+        panels.append(single_panel(_title(transfers[0], name), curves, x))
     return Drawing(
         name=f"rao_period{_suffix(where)}",
         group="rao",
@@ -114,7 +111,7 @@ def _rao_wind(loads: Sequence[LoadCaseResult]) -> Drawing:
     transfers = wind_transfers(loads)
     first = next(item for item in loads if has_wind(item))
     std = dict(zip(first.channels.names, first.statistics.std, strict=True))
-    tensions = sorted(_tensions(first.channels.names), key=lambda name: -std[name])
+    tensions = sorted(tension_names(first.channels.names), key=lambda name: -std[name])
     chart, omitted = _bode(transfers, (*_WIND_LOADS, *tensions[:1]), "(m/s)")
     return Drawing(
         name="rao_wind",
@@ -149,9 +146,9 @@ def _largest(transfers: Sequence[Curves], sizes: Sequence[np.ndarray]) -> np.nda
     return np.array([max(row.get(name, 0.0) for row in named) for name in transfers[0].names])
 
 
-def _title(item: Curves, name: str, per: str) -> str:
+def _title(item: Curves, name: str) -> str:
     unit = display_unit(item.units[item.names.index(name)])[0]
-    return f"{panel_label(name)} [{unit}/{per}]"
+    return f"{panel_label(name)} [{unit}/m]"
 
 
 def _bode(transfers: Sequence[Curves], channels: Sequence[str], per: str) -> tuple[Chart, str]:
@@ -169,7 +166,7 @@ def _spectra(item: LoadCaseResult) -> Drawing:
     """Return the response spectra of a load case with the parts that waves and wind cause."""
     drive, channels = item.response.excitation, item.channels
     from_waves, from_wind = item.spectra_by_cause
-    wanted = (*MOTIONS, *_NACELLE, *TOWER_BASE, *_tensions(channels.names))
+    wanted = (*MOTIONS, *_NACELLE, *TOWER_BASE, *tension_names(channels.names))
     shown = _shown(channels, wanted, item.statistics.std)
 
     def part(label: str, spectra: np.ndarray, cause: str, unit: str, given: np.ndarray) -> Curves:

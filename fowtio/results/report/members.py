@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 import numpy as np
 
@@ -13,7 +13,7 @@ from fowtio.report import chart
 from fowtio.report.chart import Axis, Chart, Curve, Panel, single_panel
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import dof_label
-from fowtio.report.table import Table, table_of
+from fowtio.report.table import Table, table_of_records
 from model.dynamics.dofs import reindex
 from model.hull.frame import BeamFrame
 from model.hull.stress import POINTS, TubeEnd, tube_ends
@@ -75,20 +75,20 @@ def strength_checks(
 
 def member_table(checks: Sequence[MemberCheck], note: str) -> Table:
     """Return the ends of the members, the most utilised first."""
-    cells = {
-        "Member and joint": lambda check: check.end.name,
-        "At x, y, z [m]": lambda check: ", ".join(f"{x + 0:.1f}" for x in check.position.round(1)),
-        "Diameter [m:.2f]": lambda check: check.end.section.diameter,
-        "Wall [mm:.1f]": lambda check: 1e3 * check.end.section.wall,
-        "Stress [MPa:.1f]": lambda check: check.stress / 1e6,
-        "Load case of the stress": lambda check: check.case.name,
-        "Fatigue life [years]": lambda check: check.life,
-        "Utilisation [:.2f]": lambda check: check.utilisation,
-    }
-    if checks[0].life is None:
-        del cells["Fatigue life [years]"]
-    ranked = sorted(checks, key=lambda check: -check.utilisation)
-    return table_of("members", "Tubular members", ranked, cells, note)
+    rows = [
+        {
+            "Member and joint": check.end.name,
+            "At x, y, z [m]": ", ".join(f"{x + 0:.1f}" for x in check.position.round(1)),
+            "Diameter [m:.2f]": check.end.section.diameter,
+            "Wall [mm:.1f]": 1e3 * check.end.section.wall,
+            "Stress [MPa:.1f]": check.stress / 1e6,
+            "Load case of the stress": check.case.name,
+            **({} if checks[0].life is None else {"Fatigue life [years]": check.life}),
+            "Utilisation [:.2f]": check.utilisation,
+        }
+        for check in sorted(checks, key=lambda check: -check.utilisation)
+    ]
+    return table_of_records("members", "Tubular members", rows, note)
 
 
 def utilisation_drawing(frame: BeamFrame, checks: Sequence[MemberCheck], caption: str) -> Drawing:
@@ -104,18 +104,17 @@ def utilisation_drawing(frame: BeamFrame, checks: Sequence[MemberCheck], caption
         label = f"{low:g} to {high:g}" if high < np.inf else "Above 1"
         curves.append(_lines(points, colour=colour, width=4.0, label=label))
         low = high
-    panel = _panel("Utilisation", frame, curves, chart.FULL * 0.7)
     worst = max(checks, key=lambda check: check.utilisation)
     x, y = _VIEW @ worst.position
     label = f"Largest: {worst.utilisation:.3g} at {worst.end.name}"
     mark = Curve(x=x[None], y=y[None], label=label, colour=chart.INK, marker="circle", width=9.0)
-    plot = replace(panel.plots[0], curves=[*curves, mark])
+    panel = _panel("Utilisation", frame, [*curves, mark], chart.FULL * 0.7)
     return Drawing(
         name="member_utilisation",
         group="members",
         title="Utilisation of the tubular members",
         caption=f"{caption} The view is oblique, from −y. Rigid links and other sections are grey.",
-        figure=Chart(panels=[replace(panel, plots=[plot])]),
+        figure=Chart(panels=[panel]),
     )
 
 
@@ -153,10 +152,7 @@ def mode_drawing(point: OperatingPoint) -> Drawing:
 
 def _lines(points: np.ndarray, **style) -> Curve:
     """Return polylines (l, p, 3) as one curve with gaps."""
-    x, y = (
-        np.pad(points @ _VIEW.T, [(0, 0), (0, 1), (0, 0)], constant_values=np.nan).reshape(-1, 2).T
-    )
-    return Curve(x=x, y=y, **style)
+    return chart.paths(points @ _VIEW.T, **style)
 
 
 def _panel(title: str, frame: BeamFrame, curves: list[Curve], width: float) -> Panel:

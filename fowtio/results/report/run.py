@@ -21,7 +21,7 @@ from fowtio.progress import entry_point
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.folder import write_document
-from fowtio.report.quantities import display_unit, dof_label, dof_list, tension_channels
+from fowtio.report.quantities import display_unit, dof_label, dof_list, tension_names
 from fowtio.report.table import number
 from fowtio.results import tables
 from fowtio.results.inputs import input_files, origin, repeat_command
@@ -255,7 +255,7 @@ def _cards(assembly: OperatingPoints, loads: Sequence[LoadCaseResult]) -> list[C
     channels = loads[0].all_statistics
     units = dict(zip(channels.names, channels.units, strict=True))
     shown = {"offset": [OFFSET], "heel": [HEEL], "tower-base moment": [BASE_MOMENT]}
-    shown["tension"] = [channels.names[k] for k in tension_channels(channels.names)]
+    shown["tension"] = tension_names(units)
     for label, names in shown.items():
         extremes = [(i.largest[n], n, i.case.name) for i in loads for n in names if n in units]
         if extremes:

@@ -44,7 +44,7 @@ def workbook_sheets(
         "Load cases": tables.conditions(results),
         "Natural periods": tables.natural_periods(results),
         "Damping with drag": tables.damping_with_drag(loads),
-        "Mean offsets": tables.mean_offsets(results, rotor=True),
+        "Mean offsets": tables.mean_offsets(results),
         "Rotor": tables.rotor_operation(loads),
         "Mooring tensions": tables.mooring_tensions(results, loads),
         "Power cables": cable_table(loads),

@@ -16,7 +16,7 @@ from fowtio.report.chart import BLUE, GREY, INK, SKY
 from fowtio.report.drawing import Drawing
 from fowtio.report.plot import HULL, view_axes
 from fowtio.results.scene.geometry import Scene
-from fowtio.results.scene.panels import joined, normals
+from fowtio.results.scene.panels import joined, level_circle, normals
 
 WHITE_PAINT, SEABED = "#D4D9DE", "#8C6D46"
 LIGHT = np.array([-0.55, 0.6, 0.58])  # in the axes of the view: right, up, towards the viewer
@@ -67,8 +67,7 @@ def _draw_oblique(
     """Draw hull and parts of the turbine with the water out to a radius [m] or more."""
     hull = np.concatenate([scene.hull.reshape(-1, 3), *scene.shape.outline])
     reach = max(reach, 1.35 * np.hypot(*hull.T[:2]).max(), 0.3 * np.ptp(hull[:, 2]))
-    angle = np.linspace(0, 2 * np.pi, 73)
-    water = reach * np.stack([np.cos(angle), np.sin(angle), 0 * angle], axis=1)
+    water = level_circle(reach, 73)
     lowest = hull[:, 2].min() - 0.15 * reach
     lines = [_within(line, reach, lowest) for line in scene.lines]
     _draw_bodies(axes, scene, view, turbine, lines)

@@ -111,8 +111,7 @@ def outline_hull(
         np.sqrt(max(waterplane, 0.0) / np.pi), *np.hypot(*points.T[:2]), volume ** (1 / 3) / 5
     )
     draft = max(volume / (np.pi * radius**2), *-points[:, 2])
-    angle = np.linspace(0, 2 * np.pi, 49)
-    circle = radius * np.stack([np.cos(angle), np.sin(angle), 0 * angle], axis=1)
+    circle = surface.level_circle(radius, 49)
     rings = np.array([circle + np.array([0, 0, z]) for z in (-draft, 0.0, freeboard)])
     return HullShape(
         outline=(*rings, *rings[::2, :-1:6].swapaxes(0, 1)),

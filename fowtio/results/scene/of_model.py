@@ -42,16 +42,18 @@ def _hull(model: Model) -> HullShape:
         source.members.segments if source else (),
     )
     beyond = member_hull([member for member in members if not member.potential]).panels
-    if source and source.study.hull:
-        panels = named_panels(source.study.hull, freeboard)
-        shape = mesh_hull(panels, source.study.hull.name, freeboard)
+
+    def with_mesh(panels: np.ndarray, name: str) -> HullShape:
+        shape = mesh_hull(panels, name, freeboard)
         return replace(shape, panels=joined([shape.panels, beyond]))
+
+    if source and source.study.hull:
+        return with_mesh(named_panels(source.study.hull, freeboard), source.study.hull.name)
     of_members = member_hull(members)
     if displaced_volume(of_members.panels) >= _MOST_OF_THE_HULL * volume:
         return of_members
     if source and (found := _mesh(source, volume - displaced_volume(beyond))):
-        shape = mesh_hull(*found, freeboard)
-        return replace(shape, panels=joined([shape.panels, beyond]))
+        return with_mesh(*found)
     points, stiffness = model.platform.centre[None], model.hydro.hydrostatic_stiffness
     if model.mooring is not None:
         points = np.vstack([points, model.mooring.position[model.mooring.points["vessel"]]])

@@ -18,6 +18,12 @@ def joined(surfaces: Iterable[np.ndarray]) -> np.ndarray:
     return np.concatenate([np.zeros((0, 4, 3)), *surfaces])
 
 
+def level_circle(radius: float, count: int) -> np.ndarray:
+    """Return points (count, 3) of a closed circle about the origin in the still-water plane."""
+    angle = np.linspace(0, 2 * np.pi, count)
+    return radius * np.stack([np.cos(angle), np.sin(angle), 0 * angle], axis=1)
+
+
 def lofted(sections: np.ndarray) -> np.ndarray:
     """Return the surface through polygons (s, c, 3) that turn right-handed about their sequence."""
     after = np.roll(sections, -1, axis=1)

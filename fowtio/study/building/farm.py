@@ -113,8 +113,7 @@ def _deck_alerts(deck: FarmDeck, models: Mapping[Path | None, Model]) -> Iterato
                 f"To turn a floater, set PtfmYaw, NacYaw and PtfmRefY of {path} to 0, and give its "
                 "Heading in table FLOATERS of a study"
             )
-            line = elastodyn.line("PtfmYaw")
-            raise FormatError(elastodyn.path, line, "PtfmYaw near 0", f"{yaw:g}", hint)
+            raise elastodyn.error("PtfmYaw", "PtfmYaw near 0", f"{yaw:g}", hint)
     name = deck.path.name
     if not deck.common_waves:
         yield _alert(

@@ -322,6 +322,12 @@ def _same_unit(written: str, kind: Kind) -> bool:
     return written in ("", kind.unit.lower()) or (not kind.unit and written == "-")
 
 
+def line_of(pattern: str, text: str) -> int | None:
+    """Return the number of the first line that begins with a regular expression, or None."""
+    found = re.search(rf"^\s*{pattern}", text, re.MULTILINE)
+    return text.count("\n", 0, found.end()) + 1 if found else None
+
+
 def check_mapping(form: Form, path: Path, data: Mapping[str, Any], text: str = "") -> Contents:
     """Contents of a table of a TOML file.
 
@@ -337,8 +343,7 @@ def check_mapping(form: Form, path: Path, data: Mapping[str, Any], text: str = "
     """
     contents, given = Contents(path, path.stem, blank=()), {}
     for name, written in data.items():
-        found = re.search(rf"^\s*{re.escape(name)}\s*=", text, re.MULTILINE)
-        line = text.count("\n", 0, found.end()) + 1 if found else None
+        line = line_of(rf"{re.escape(name)}\s*=", text)
         if name in form.items():
             given[name] = (line, written)
         else:

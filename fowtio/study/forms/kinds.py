@@ -146,6 +146,7 @@ def _read_files(written, folder: Path) -> tuple[Path, ...]:
     return paths
 
 
+LENGTH = number("m", above=0)
 TEXT = Kind(expected="text", read=lambda written, folder: str(written))
 WORDS = Kind(
     expected="words", read=lambda written, folder: tuple(str(written).split()), write=" ".join

@@ -18,8 +18,16 @@ import numpy as np
 
 from fowtio.errors import CaseError, FormatError, Problem
 from fowtio.formats.text import read_text
-from fowtio.study.forms.form import REQUIRED, Contents, Form, Value, check_mapping, defaults_of
-from fowtio.study.forms.kinds import FILE, FLAG, Kind, choice, nearest, number, numbers
+from fowtio.study.forms.form import (
+    REQUIRED,
+    Contents,
+    Form,
+    Value,
+    check_mapping,
+    defaults_of,
+    line_of,
+)
+from fowtio.study.forms.kinds import FILE, FLAG, LENGTH, Kind, choice, nearest, number, numbers
 from model.sizing.families import barge, ring, semisubmersible, spar, tension_leg_platform
 from model.sizing.hull import Hull
 from model.sizing.lines import Water
@@ -78,61 +86,61 @@ def _named(name: str, kind: Kind, words: str, default: Any = REQUIRED) -> Value:
     return Value(name, name, kind, words, default)
 
 
-_SIZE, _ZERO = number("m", above=0), number("m", minimum=0)
+_ZERO = number("m", minimum=0)
 _PROFILE = Kind(expected="two or more pairs [radius, elevation]", read=_read_profile, unit="m")
 _SEMI = defaults_of(
     semisubmersible,
     _named("plate_ratio", number(minimum=1), "diameter of the heave plates over the columns'"),
-    _named("plate_height", _SIZE, "height of the heave plates"),
-    _named("central_diameter", _SIZE, "diameter of the central column"),
-    _named("column_freeboard", _SIZE, "height of the offset columns above still water"),
-    _named("central_freeboard", _SIZE, "height of the central column above still water"),
-    _named("brace_diameter", _SIZE, "diameter of pontoons and braces"),
+    _named("plate_height", LENGTH, "height of the heave plates"),
+    _named("central_diameter", LENGTH, "diameter of the central column"),
+    _named("column_freeboard", LENGTH, "height of the offset columns above still water"),
+    _named("central_freeboard", LENGTH, "height of the central column above still water"),
+    _named("brace_diameter", LENGTH, "diameter of pontoons and braces"),
 )
 _SHAPES = {
     "semi": (
-        _named("diameter", _SIZE, "diameter of the offset columns"),
-        _named("radius", _SIZE, "distance from the tower axis to the axes of the columns"),
-        _named("draft", _SIZE, "draft"),
+        _named("diameter", LENGTH, "diameter of the offset columns"),
+        _named("radius", LENGTH, "distance from the tower axis to the axes of the columns"),
+        _named("draft", LENGTH, "draft"),
         *_SEMI,
         _named(
             "pontoon_width",
-            _SIZE,
+            LENGTH,
             "width of rectangular pontoons at the keel, in place of braces below water",
             None,
         ),
-        _named("pontoon_height", _SIZE, "their height", None),
+        _named("pontoon_height", LENGTH, "their height", None),
     ),
     "spar": (
         _named("profile", _PROFILE, "profile from still water down", None),
-        _named("diameter", _SIZE, "in place of the profile: diameter of the spar", None),
-        _named("draft", _SIZE, "draft", None),
+        _named("diameter", LENGTH, "in place of the profile: diameter of the spar", None),
+        _named("draft", LENGTH, "draft", None),
         _named(
-            "neck_diameter", _SIZE, "diameter at still water; by default that of the spar", None
+            "neck_diameter", LENGTH, "diameter at still water; by default that of the spar", None
         ),
-        _named("neck_depth", _SIZE, "depth to which the neck reaches", 4.0),
-        _named("taper_depth", _SIZE, "depth from which the spar has its full diameter", 12.0),
+        _named("neck_depth", LENGTH, "depth to which the neck reaches", 4.0),
+        _named("taper_depth", LENGTH, "depth from which the spar has its full diameter", 12.0),
     ),
     "barge": (
-        _named("length", _SIZE, "length along x"),
-        _named("width", _SIZE, "width along y"),
-        _named("draft", _SIZE, "draft"),
+        _named("length", LENGTH, "length along x"),
+        _named("width", LENGTH, "width along y"),
+        _named("draft", LENGTH, "draft"),
         _named("moonpool", _ZERO, "side of the square moonpool in the middle", 0.0),
         _named("moonpool_cap", _ZERO, "depth of a deck that closes the moonpool", None),
     ),
     "tlp": (
-        _named("diameter", _SIZE, "diameter of the column"),
-        _named("draft", _SIZE, "draft"),
+        _named("diameter", LENGTH, "diameter of the column"),
+        _named("draft", LENGTH, "draft"),
         _named("pontoon_length", _ZERO, "length of the pontoons from the column", 0.0),
         _named("pontoon_diameter", _ZERO, "diameter of the pontoons", 0.0),
         _named(
-            "pontoon_depth", _SIZE, "depth of their axes; by default they end at the bottom", None
+            "pontoon_depth", LENGTH, "depth of their axes; by default they end at the bottom", None
         ),
         _named("pontoons", number(whole=True), "number of pontoons, 4", 4),
     ),
     "mesh": (
         _named("file", FILE, "mesh of the wetted hull: GDF, STL, MSH, ..."),
-        _named("scale", _SIZE, "factor on the lengths of the mesh", 1.0),
+        _named("scale", LENGTH, "factor on the lengths of the mesh", 1.0),
     ),
 }
 HULLS = {
@@ -151,7 +159,7 @@ _BEM = (
         "frequency_count", number(whole=True, minimum=2), "number of evenly spaced frequencies", 60
     ),
     _named("headings", replace(numbers(), unit="deg"), "directions of the waves", _HEADINGS),
-    _named("panel_size", _SIZE, "length of a panel on the coarse mesh", 4.0),
+    _named("panel_size", LENGTH, "length of a panel on the coarse mesh", 4.0),
     _named("around", number(whole=True, minimum=4), "number of panels around a column", 16),
     _named(
         "method",
@@ -172,11 +180,11 @@ _BEM = (
     _named("braces", FLAG, "whether the mesh has pontoons and braces", True),
 )
 _PLATFORM = (
-    _named("wall", _SIZE, "mean thickness of the plates, stiffeners included", 0.05),
+    _named("wall", LENGTH, "mean thickness of the plates, stiffeners included", 0.05),
     _named("ballast_density", number("kg/m3", above=0), "density of the ballast", 2400.0),
     _named(
         "freeboard",
-        _SIZE,
+        LENGTH,
         "height of the hull above still water; by default it reaches the tower",
         None,
     ),
@@ -202,7 +210,7 @@ _MOORING = (
     ),
     _named("lines", number(whole=True, minimum=3), "number of lines, 3, or of tendons, 4", None),
     _named("first_line", number("deg"), "direction of the first line, 180: upwind", np.pi),
-    _named("fairlead_radius", _SIZE, "distance of the fairleads from the tower axis", None),
+    _named("fairlead_radius", LENGTH, "distance of the fairleads from the tower axis", None),
     _named("fairlead_depth", _ZERO, "depth of the fairleads", None),
     _named(
         "delta",
@@ -216,19 +224,21 @@ _MOORING = (
     ),
     _named(
         "anchor_radius",
-        _SIZE,
+        LENGTH,
         "distance of the anchors from the tower axis, if they are given",
         None,
     ),
-    _named("line_length", _SIZE, "length of a line; with anchor_radius, in place of offset", None),
+    _named("line_length", LENGTH, "length of a line; with anchor_radius, in place of offset", None),
     _named("line", choice(LINES), "material of such lines", "chain"),
     _named(
         "line_diameter",
-        _SIZE,
+        LENGTH,
         "nominal diameter of such lines, or of the rope; by default the smallest that holds",
         None,
     ),
-    _named("chain_diameter", _SIZE, "of the chain in legs with a rope; by default as strong", None),
+    _named(
+        "chain_diameter", LENGTH, "of the chain in legs with a rope; by default as strong", None
+    ),
     _named(
         "rope_pretension",
         number("%", above=0, maximum=50),
@@ -401,8 +411,7 @@ def _misplaced(path: Path, kind: str, data: Mapping[str, Any], text: str) -> dic
 
 def _line_of(name: str, text: str) -> int | None:
     """Return the line in which a name or table first stands."""
-    found = re.search(rf"^\s*\[*\s*{re.escape(name)}\b", text, re.MULTILINE)
-    return text.count("\n", 0, found.end()) + 1 if found else None
+    return line_of(rf"\[*\s*{re.escape(name)}\b", text)
 
 
 def _lines_of(text: str, table: str) -> str:

@@ -15,6 +15,7 @@ from fowtio.study.hull.panels import (
     HullMesh,
     box,
     box_lid,
+    end_cap,
     lid_disc,
     revolved,
     tube,
@@ -333,24 +334,10 @@ def _radial_pontoons(hull: Hull, refine: int, size: float, around: int) -> list[
     for m, side in zip(pontoons, sides, strict=False):
         wall, radius = ("wall", np.zeros(2), np.hypot(*m.start[:2])), m.diameter / 2
         parts.append(_brace(m.start, m.end, radius, side, wall, None, refine, size, around))
-        parts.append(_cap(m.end, (m.end - m.start) / m.length, radius, side, refine, around // 2))
+        parts.append(
+            end_cap(m.end, (m.end - m.start) / m.length, radius, side, refine, around // 2)
+        )
     return parts
-
-
-def _cap(centre, direction, radius: float, side, refine: int, around: int) -> np.ndarray:
-    """Return the half disc that closes a pontoon's free end."""
-    right = np.cross(direction, [0.0, 0.0, 1.0])
-    upper = np.cross(right, direction)
-    angle = np.linspace(side[0], side[1], around * refine + 1)
-    step = angle[1] - angle[0]
-    rings = radius * np.sqrt(step / np.sin(step)) * np.linspace(1.0, 0.0, refine + 1)
-    points = centre + rings[:, None, None] * (
-        np.cos(angle)[:, None] * right + np.sin(angle)[:, None] * upper
-    )
-    lower, inner = points[:-1], points[1:]
-    return np.stack([inner[:, :-1], lower[:, :-1], lower[:, 1:], inner[:, 1:]], axis=2).reshape(
-        -1, 4, 3
-    )
 
 
 def load_capytaine():

@@ -13,9 +13,10 @@ from itertools import pairwise
 import numpy as np
 
 from fowtio.formats.mesh import mirrored
-from model.conventions import turn_about_z
+from model.conventions import about_axis, unit_vector
 
 WATERLINE_POWER = 1.4
+_UP = np.array([0.0, 0.0, 1.0])
 SYMMETRIES = {"none": 1, "xz": 2, "xz yz": 4, "three-fold xz": 6}
 
 
@@ -72,15 +73,43 @@ def whole(mesh: HullMesh, lid: bool = False) -> np.ndarray:
     if mesh.symmetry == "xz yz":
         return np.concatenate([panels, mirrored(panels, 0)])
     if mesh.symmetry == "three-fold xz":
-        return np.concatenate(
-            [_turned(panels, angle) for angle in (0.0, 2 * np.pi / 3, 4 * np.pi / 3)]
-        )
+        return np.concatenate([panels @ about_axis(2 * np.pi / 3 * k, 2).T for k in range(3)])
     return panels
 
 
-def _turned(panels: np.ndarray, angle: float) -> np.ndarray:
-    """Return panels turned about the vertical axis by an angle [rad]."""
-    return panels @ turn_about_z(angle)[:3, :3].T
+def _sides(sector: tuple[float, float], around: int) -> int:
+    """Return the number of panels on a sector [rad] of a circle that has `around` of them."""
+    return max(1, round(around * np.ptp(sector) / (2 * np.pi)))
+
+
+def _arc(sector: tuple[float, float], sides: int, axes: np.ndarray) -> np.ndarray:
+    """Return the corners (sides + 1, 3) of a polygon on a sector [rad] in the plane of two axes.
+
+    The corners lie outside the unit circle, so that the polygon has the area of the sector.
+    """
+    angle, step = np.linspace(*sector, sides + 1, retstep=True)
+    return np.sqrt(step / np.sin(step)) * unit_vector(angle) @ axes
+
+
+def _across(direction: np.ndarray) -> np.ndarray:
+    """Return the unit vectors (2, 3) to the right of a direction and above it."""
+    right = np.cross(direction, _UP)
+    return np.array([right, np.cross(right, direction)]) / np.linalg.norm(right)
+
+
+def _plate(x: np.ndarray, y: np.ndarray, z: float, pool: float = 0.0) -> np.ndarray:
+    """Return the panels of a horizontal grid, except those with x and y below `pool` [m]."""
+    panels = _quads(np.stack(np.broadcast_arrays(x[:, None], y, z), axis=-1))
+    return panels[panels.mean(axis=1)[:, :2].max(axis=1) >= pool]
+
+
+def end_cap(
+    centre: np.ndarray, direction: np.ndarray, radius: float, side: tuple, refine: int, around: int
+) -> np.ndarray:
+    """Return the panels (p, 4, 3) [m] of the sector `side` [rad] of a pontoon's free end."""
+    rings = np.linspace(radius, 0.0, refine + 1)[:, None, None]
+    points = centre + rings * _arc(side, around * refine, _across(direction))
+    return _quads(points)[:, [0, 3, 2, 1]]
 
 
 def revolved(
@@ -119,14 +148,9 @@ def revolved(
         [m]
     """
     profile = _polyline(corners, size, refine, power)
-    count = refine * max(1, round(around * (sector[1] - sector[0]) / (2 * np.pi)))
-    angle = np.linspace(sector[0], sector[1], count + 1)
-    step = angle[1] - angle[0]
-    radius, z = profile[:, 0] * np.sqrt(step / np.sin(step)), profile[:, 1]
-    x = centre[0] + radius[:, None] * np.cos(angle)
-    y = centre[1] + radius[:, None] * np.sin(angle)
-    points = np.stack([x, y, np.broadcast_to(z[:, None], x.shape)], axis=-1)
-    return _quads(points)
+    arc = _arc(sector, refine * _sides(sector, around), np.eye(3)[:2])
+    radius, z = profile.T[..., None, None]
+    return _quads(np.append(centre, 0.0) + radius * arc + z * _UP)
 
 
 def _polyline(corners, size, refine: int = 1, power: float = WATERLINE_POWER) -> np.ndarray:
@@ -211,14 +235,7 @@ def tube(
     start, end = np.asarray(start, dtype=float), np.asarray(end, dtype=float)
     length = np.linalg.norm(end - start)
     direction = (end - start) / length
-    right = np.cross(direction, [0.0, 0.0, 1.0])
-    right /= np.linalg.norm(right)
-    upper = np.cross(right, direction)
-    count = max(1, round(around * (side[1] - side[0]) / (2 * np.pi)))
-    angle = np.linspace(side[0], side[1], count + 1)
-    step = angle[1] - angle[0]
-    radius = radius * np.sqrt(step / np.sin(step))
-    lines = start + radius * (np.cos(angle)[:, None] * right + np.sin(angle)[:, None] * upper)
+    lines = start + radius * _arc(side, _sides(side, around), _across(direction))
     reach = (
         np.broadcast_to([0.0, length], (len(lines), 2)) if trim is None else trim(lines, direction)
     )
@@ -263,14 +280,9 @@ def box(
     z = -draft * np.linspace(0.0, 1.0, refine * max(3, round(draft / size)) + 1) ** WATERLINE_POWER
     pool = moonpool / 2
     x, y = (_with_pool(half, pool, size, refine) for half in (half_length, half_width))
-    side_x = _wall(x[x <= half_length + 1e-9], z, lambda s: (s, half_width))[:, ::-1]
+    side_x = _wall(x, z, lambda s: (s, half_width))[:, ::-1]
     side_y = _wall(y, z, lambda s: (half_length, s))
-    bottom = _quads(
-        np.stack([*np.meshgrid(x, y, indexing="ij"), np.full((len(x), len(y)), -draft)], axis=-1)
-    )
-    centre = bottom.mean(axis=1)
-    bottom = bottom[~((centre[:, 0] < pool) & (centre[:, 1] < pool))][:, ::-1]
-    parts = [side_x, side_y, bottom]
+    parts = [side_x, side_y, _plate(x, y, -draft, pool)[:, ::-1]]
     if pool:
         inside = z if cap is None else np.concatenate([[-cap], z[z < -cap - 1e-9]])
         parts += [
@@ -279,13 +291,7 @@ def box(
         ]
     if pool and cap is not None:
         x, y = (axis[axis <= pool + 1e-9] for axis in (x, y))
-        parts.append(
-            _quads(
-                np.stack(
-                    [*np.meshgrid(x, y, indexing="ij"), np.full((len(x), len(y)), -cap)], axis=-1
-                )
-            )[:, ::-1]
-        )
+        parts.append(_plate(x, y, -cap)[:, ::-1])
     return np.concatenate(parts)
 
 
@@ -298,11 +304,7 @@ def box_lid(
     """
     pool = moonpool / 2
     x, y = (_with_pool(half, pool, size, refine) for half in (half_length, half_width))
-    panels = _quads(
-        np.stack([*np.meshgrid(x, y, indexing="ij"), np.zeros((len(x), len(y)))], axis=-1)
-    )
-    centre = panels.mean(axis=1)
-    return panels[~((centre[:, 0] < pool) & (centre[:, 1] < pool))]
+    return _plate(x, y, 0.0, pool)
 
 
 def mesh_hydrostatics(

@@ -169,15 +169,12 @@ def written_mass(record: Linearisation) -> np.ndarray | None:
 def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
     """Yield alerts for omitted states, and for azimuths that do not average out."""
     records = files.records
-    name = files.name
     first = records[0]
     prefixes = {state.split()[0] for state in first.state_names}
     if frozen := [module for prefix, module in _FROZEN.items() if prefix in prefixes]:
-        yield Alert(
-            severity=WARNING,
-            code="linearisation",
-            message=f"{name}: the states of {' and '.join(frozen)} are held constant.",
-            remedy="Linearise without dynamic wake, unsteady aerofoils, dampers and SubDyn.",
+        yield files.warning(
+            f"the states of {' and '.join(frozen)} are held constant",
+            "Linearise without dynamic wake, unsteady aerofoils, dampers and SubDyn.",
         )
     left = abs(np.mean([np.exp(1j * blades * r.azimuth) for r in records]))
     # OpenFAST misses an azimuth by a time step or two. One missing file leaves 1 / (files found).
@@ -186,7 +183,7 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
         yield Alert(
             severity=WARNING,
             code="azimuths",
-            message=f"{name}: {what}, so the azimuth average retains periodic terms.",
+            message=f"{files.name}: {what}, so the azimuth average retains periodic terms.",
             remedy="Linearise at equal steps over a revolution, and name all files in LinFiles.",
         )
 

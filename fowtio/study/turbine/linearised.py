@@ -408,8 +408,12 @@ class LinearisedTurbine:
     @property
     def _total_damping(self) -> np.ndarray:
         """The damping (6, 6) of turbine and support in the platform motions."""
+        files = self._derivatives
+        return self._total_resistance(files.accelerations[:, files.velocities][:, :6])
+
+    def _total_resistance(self, accelerations: np.ndarray) -> np.ndarray:
+        """Return the platform's stiffness or damping (6, 6) from derivatives of accelerations."""
         separated = self._separation
-        accelerations = self._derivatives.accelerations[:, self._derivatives.velocities][:, :6]
         return -separated.mass[:6] @ accelerations - separated.support_mass @ accelerations[:6]
 
     @cached_property
@@ -621,8 +625,7 @@ class LinearisedTurbine:
         separated = self._separation
         if not files.is_supported:
             return np.zeros((6, 6))
-        accelerations = files.accelerations[:, :6]
-        total = -separated.mass[:6] @ accelerations - separated.support_mass @ accelerations[:6]
+        total = self._total_resistance(files.accelerations[:, :6])
         turbine = replace(self._unseparated, damping=self._damping, force=self._mean_load[0])
         of_turbine = separation.rigid_body_stiffness(turbine, separated.structure.gravity)[:6]
         return (total - of_turbine) * np.outer(files.free[:6], files.free[:6])

@@ -139,7 +139,7 @@ class RecordObservation:
 
     def _of(self, name: str) -> list[np.ndarray]:
         k = self.records.names.index(name)
-        return [y[:, k] for y in self.records.cut(self.records.channels)]
+        return [y[:, k] for y in self.records.cut_channels]
 
     @cached_property
     def _size(self) -> int:
@@ -162,7 +162,7 @@ class RecordObservation:
 
     @cached_property
     def _waves(self) -> np.ndarray:
-        return self._periodogram(self.records.cut(self.records.waves))
+        return self._periodogram(self.records.cut_waves)
 
     def _model(self, result: LoadCaseResult, name: str) -> np.ndarray:
         """Variances (2, k) of the linear response to the recorded waves, and of the rest."""

@@ -11,9 +11,9 @@ from fowtio.atomic import write_file
 from fowtio.errors import ModelError
 from fowtio.report.document import Bullets, Document, Section, Verbatim
 from fowtio.report.quantities import display_unit
-from fowtio.report.table import Table, table_of
+from fowtio.report.table import Table, table_of_records
 from fowtio.validation.calibration.observations import MODEL_ERROR
-from fowtio.validation.calibration.results import UPPER_LIMIT, Calibration, Change
+from fowtio.validation.calibration.results import UPPER_LIMIT, Calibration
 from fowtio.validation.report import validation_document
 from fowtio.validation.results import as_flag
 from fowtio.validation.statements import COLOURS, headline
@@ -121,37 +121,41 @@ def _advice(result: Calibration) -> list[str]:
 
 
 def _coefficients(result: Calibration) -> Table:
-    cells = {
-        "Coefficient": lambda c: c.name,
-        "Unit": lambda c: c.unit,
-        "Initial [:.3e]": lambda c: c.initial,
-        "Fitted [:.3e]": lambda c: c.value,
-        "95 % from [:.2e]": lambda c: c.low,
-        "to [:.2e]": lambda c: c.high if isfinite(c.high) else None,
-        "Status": lambda c: c.status,
-    }
+    rows = [
+        {
+            "Coefficient": c.name,
+            "Unit": c.unit,
+            "Initial [:.3e]": c.initial,
+            "Fitted [:.3e]": c.value,
+            "95 % from [:.2e]": c.low,
+            "to [:.2e]": c.high if isfinite(c.high) else None,
+            "Status": c.status,
+        }
+        for c in result.coefficients
+    ]
     note = ""
     if any(c.status == UPPER_LIMIT for c in result.coefficients):
         note = (
             "With the status 'upper limit', the interval reaches the lower bound: the data do not"
             " need this coefficient, or others can replace it."
         )
-    return table_of("coefficients", "Fitted coefficients", result.coefficients, cells, note)
+    return table_of_records("coefficients", "Fitted coefficients", rows, note)
 
 
 def _changes(result: Calibration) -> Table:
-    def unit(change: Change) -> tuple[str, float]:
-        return ("%", 100.0) if change.unit == "-" else display_unit(change.unit)
-
-    cells = {
-        "Use": lambda c: c.use,
-        "Case": lambda c: c.case,
-        "Channel": lambda c: c.channel,
-        "Quantity": lambda c: c.quantity,
-        "Unit": lambda c: unit(c)[0],
-        "Reference [:.3f]": lambda c: c.reference * unit(c)[1],
-        "Error before [%:.1f]": lambda c: 100 * c.error_before,
-        "Error after [%:.1f]": lambda c: 100 * c.error_after,
-    }
-    rows = sorted(result.changes, key=lambda change: change.use)
-    return table_of("changes", "The prediction before and after the fit", rows, cells)
+    rows = []
+    for change in sorted(result.changes, key=lambda change: change.use):
+        unit, factor = ("%", 100.0) if change.unit == "-" else display_unit(change.unit)
+        rows.append(
+            {
+                "Use": change.use,
+                "Case": change.case,
+                "Channel": change.channel,
+                "Quantity": change.quantity,
+                "Unit": unit,
+                "Reference [:.3f]": change.reference * factor,
+                "Error before [%:.1f]": 100 * change.error_before,
+                "Error after [%:.1f]": 100 * change.error_after,
+            }
+        )
+    return table_of_records("changes", "The prediction before and after the fit", rows)

@@ -127,11 +127,7 @@ class Calibration:
     @property
     def fitted_cases(self) -> list[Case]:
         """The calibration cases with the checks of σ, period and damping of the fitted channels."""
-        found = self.validation
-        every, cases = (
-            [c.evidence for c in found.comparisons] + [d.evidence for d in found.decays],
-            [],
-        )
+        every, cases = self.validation.evidence, []
         for k, names in self.fitted_channels.items():
             own = (c for c in every[k].checks if c.channel in names and c.stage != REPLAY)
             checks = tuple(c for c in own if c.quantity in ("std", "period", "damping"))
@@ -166,31 +162,33 @@ class Calibration:
     @property
     def alerts(self) -> list[Alert]:
         """Warnings about coefficients that the data cannot separate or may bias."""
+        return [
+            Alert(severity=WARNING, code=code, message=text, remedy=remedy)
+            for code, text, remedy in self._doubts()
+        ]
+
+    def _doubts(self) -> Iterator[tuple[str, str, str]]:
+        """Yield code, message and remedy of each of the `alerts`."""
         names, correlation = [c.name for c in self.coefficients], self.estimate.correlation
         pairs = [
             f"{names[i]} from {names[j]} (correlation {correlation[i, j]:.2f})"
             for i, j in np.argwhere(np.abs(np.triu(correlation, 1)) > CORRELATED)
             if {self.coefficients[i].status, self.coefficients[j].status} != {IDENTIFIED}
         ]
-        found = []
         if pairs:
             text = f"The data hardly separate {', '.join(pairs)}."
             remedy = "Add a case with another amplitude, or fit only one coefficient of a pair."
-            code = "identifiability"
-            found.append(Alert(severity=WARNING, code=code, message=text, remedy=remedy))
+            yield "identifiability", text, remedy
         zero = ", ".join(c.name for c in self.coefficients if c.value == 0)
         if zero and self.estimate.probability < SIGNIFICANCE:
             text = f"The fit is poor with {zero} at zero; negative damping is not allowed."
             remedy = "Fit the drag of the members, or look for a missing excitation."
-            found.append(Alert(severity=WARNING, code="zero_damping", message=text, remedy=remedy))
+            yield "zero_damping", text, remedy
         fitted = {r.case for k, r in enumerate(self.study.references) if k in self.fitted_channels}
         if windy := [c.name for c in self.study.cases if c.name in fitted and c.turbulence]:
             text = f"Errors of the wind loads in {', '.join(windy)} enter the coefficients."
             remedy = "The intervals may be too narrow; prefer tests without wind."
-            found.append(
-                Alert(severity=WARNING, code="calibration_in_wind", message=text, remedy=remedy)
-            )
-        return found
+            yield "calibration_in_wind", text, remedy
 
     def study_text(self, folder: Path) -> str:
         """Return the calibrated study file for a folder; see `write_study`."""

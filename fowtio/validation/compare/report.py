@@ -16,19 +16,14 @@ from fowtio.report.quantities import (
     channel_label,
     display_unit,
     dof_label,
+    tension_names,
 )
-from fowtio.report.table import ROW, Column, Table
+from fowtio.report.table import ROW, Column, Table, columns
 from fowtio.results.charts import spectrum_chart, transfer_chart
 from fowtio.validation.compare.results import CaseComparison, Comparison
 from fowtio.validation.compare.sources import FIGURES
 
-_HEADINGS = {
-    "mean": "mean",
-    "std": "std",
-    "maximum": "maximum",
-    "minimum": "minimum",
-    "equivalent": "DEL",
-}
+_HEADINGS = {"equivalent": "DEL"}  # other figures keep their names
 _AVERAGED = (
     " Narrow peaks of time series are lower and wider than those of models: their spectra are "
     "averages over segments of at most 1000 s."
@@ -44,15 +39,10 @@ def source_table(comparison: Comparison) -> Table:
         for case in comparison.cases
         for source, side in zip(comparison.sources, case.sides, strict=True)
     ]
-    names = ("Source", "Kind", "Load case")
-    quantities = (("Wind", "m/s"), ("Hs", "m"), ("Te", "s"))
     return Table(
         name="sources",
         title="Sources and their conditions",
-        columns=(
-            *(Column(name=n) for n in names),
-            *(Column(name=n, unit=u, decimals=2) for n, u in quantities),
-        ),
+        columns=columns("Source | Kind | Load case | Wind [m/s:.2f] | Hs [m:.2f] | Te [s:.2f]"),
         rows=tuple(rows),
         note="Te: energy period of the waves.",
     )
@@ -91,18 +81,16 @@ def case_table(
     figures : sequence of str
         Of `FIGURES`.
     """
-    units = {n: u for side in case.sides for n, u in zip(side.names, side.units, strict=True)}
-    shared = [name for name in units if sum(name in side.names for side in case.sides) > 1]
-    rows = []
+    units, rows = case.units, []
     for figure in figures:
-        for name in channels or shared:
+        for name in channels or case.shared:
             unit, factor = display_unit(units[name])
             values = [side.value(name, figure) for side in case.sides]
             shown = [None if v is None else v * factor for v in values]
             std = (case.sides[0].value(name, "std") or 0.0) * factor
             moving = [v for v in shown if v is not None and not at_rest(v, unit)]
             if moving and (figure != "equivalent" or units[name] in LOAD_UNITS):
-                label = f"{channel_label(name)}, {_HEADINGS[figure]}"
+                label = f"{channel_label(name)}, {_HEADINGS.get(figure, figure)}"
                 rows.append((label, unit, *_with_differences(shown, std)))
     times = ", ".join(
         f"{label} {side.duration:.0f} s"
@@ -111,7 +99,7 @@ def case_table(
     return Table(
         name=f"case_{slug(case.name)}",
         title=f"Statistics, {case.name}",
-        columns=_columns("Quantity", comparison.labels, ROW, Column(name="Unit")),
+        columns=_columns("Quantity | Unit", comparison.labels, ROW),
         rows=tuple(rows),
         note=(
             "Extremes are expected values for models and observed values for time series, in these"
@@ -121,14 +109,12 @@ def case_table(
     )
 
 
-def _columns(first: str, labels: Sequence[str], unit: str, *more: Column) -> tuple[Column, ...]:
+def _columns(first: str, labels: Sequence[str], unit: str) -> tuple[Column, ...]:
     """Return the columns of values, and of their differences from the first ones."""
-    pairs: list[tuple[Column, ...]] = [(Column(name=labels[0], unit=unit),)]
-    pairs += [
-        (Column(name=label, unit=unit), Column(name="Diff.", unit="%", decimals=1))
-        for label in labels[1:]
-    ]
-    return (Column(name=first), *more, *(column for pair in pairs for column in pair))
+    out = (*columns(first), Column(name=labels[0], unit=unit))
+    for label in labels[1:]:
+        out += (Column(name=label, unit=unit), *columns("Diff. [%:.1f]"))
+    return out
 
 
 def _with_differences(values: Sequence[float | None], scale: float = 0.0) -> list[float | None]:
@@ -150,7 +136,7 @@ def drawings(comparison: Comparison) -> Iterator[Drawing]:
     """Yield transfer functions and spectra of every load case, a line for each source."""
 
     for case in comparison.cases:
-        transfers = [side.transfer for side in case.sides if side.transfer is not None]
+        transfers = case.plot.waves()
         if len(transfers) > 1:
             yield Drawing(
                 name=f"rao_{slug(case.name)}",
@@ -165,7 +151,7 @@ def drawings(comparison: Comparison) -> Iterator[Drawing]:
             group=case.name,
             title=f"Response spectra: {case.name}",
             caption=f"One-sided spectra.{_AVERAGED}",
-            figure=spectrum_chart([side.spectra for side in case.sides]),
+            figure=spectrum_chart(case.plot.spectra()),
         )
 
 
@@ -210,14 +196,9 @@ def all_tables(comparison: Comparison) -> list[Table]:
 
 def _main_channels(case: CaseComparison) -> list[str]:
     """Return the main motions and loads, and the line with the largest tension."""
-    shared = [
-        name
-        for name in dict.fromkeys(n for side in case.sides for n in side.names)
-        if sum(name in side.names for side in case.sides) > 1
-    ]
-    lines = [name for name in shared if name.startswith("T[")]
+    lines = tension_names(case.shared)
     lines.sort(key=lambda name: -max(side.value(name, "std") or 0.0 for side in case.sides))
-    return [name for name in _MAIN if name in shared] + lines[:1]
+    return [name for name in _MAIN if name in case.shared] + lines[:1]
 
 
 def _data(comparison: Comparison) -> dict:
@@ -233,17 +214,12 @@ def _data(comparison: Comparison) -> dict:
                     for label, side in zip(comparison.labels, case.sides, strict=True)
                     if name in side.names
                 }
-                for name in dict.fromkeys(n for side in case.sides for n in side.names)
+                for name in case.units
             },
         }
         for case in comparison.cases
     }
-    units = {
-        n: u
-        for s in comparison.cases
-        for d in s.sides
-        for n, u in zip(d.names, d.units, strict=True)
-    }
+    units = {name: unit for case in comparison.cases for name, unit in case.units.items()}
     return {
         "states": cases,
         "units": {

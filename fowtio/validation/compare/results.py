@@ -27,6 +27,16 @@ class CaseComparison:
     __repr__ = brief_repr
 
     @property
+    def units(self) -> dict[str, str]:
+        """SI units of the channels of all sources."""
+        return {n: u for side in self.sides for n, u in zip(side.names, side.units, strict=True)}
+
+    @property
+    def shared(self) -> list[str]:
+        """The channels that at least two sources have."""
+        return [name for name in self.units if sum(name in side.names for side in self.sides) > 1]
+
+    @property
     def plot(self) -> Plots:
         """Figures with a line for each source: `plot.rao()` and `plot.psd()`."""
         return Plots(

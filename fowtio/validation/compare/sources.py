@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, TypedDict
+from typing import TYPE_CHECKING
 
 import numpy as np
 
@@ -206,28 +206,23 @@ def _of_case(data: xr.Dataset, label: str) -> Side:
     omega = 2 * np.pi * data.frequency.values
     waves = np.nan_to_num(data.wave_psd.values) / (2 * np.pi)
     periods = _periods(data, int(data.case_operating_point))
-    of_case = {
-        "label": label,
-        "omega": omega,
-        "names": names,
-        "units": units,
-        "natural": {mode: 2 * np.pi / period for mode, period in periods.items()},
-    }
+    natural = {mode: 2 * np.pi / period for mode, period in periods.items()}
+    curves = partial(Curves, label=label, omega=omega, names=names, units=units, natural=natural)
     heading = int(np.argmax(waves.max(axis=1)))
     to_wave = data.rao.values[heading]
+    height, period = _sea(omega, waves.sum(axis=0))
     return Side(
         case=str(data.case.values),
-        **_sea(omega, waves.sum(axis=0)),
+        wave_height=height,
+        wave_period=period,
         wind_speed=float(data.case_wind_speed),
         names=names,
         units=units,
         figures={name: data[STATISTIC_KEYS[name]].values for name in FIGURES},
         duration=float(data.attrs["statistics_duration"]),
-        spectra=Curves(values=data.psd.values / (2 * np.pi), **of_case),
-        transfer=Curves(values=to_wave, **of_case),
-        wind_transfer=Curves(values=data.rao_wind.values, **of_case)
-        if np.any(data.wind_psd.values)
-        else None,
+        spectra=curves(values=data.psd.values / (2 * np.pi)),
+        transfer=curves(values=to_wave),
+        wind_transfer=curves(values=data.rao_wind.values) if np.any(data.wind_psd.values) else None,
     )
 
 
@@ -256,9 +251,11 @@ def _of_series(series: Record, label: str, discard: float | None) -> Side:
     density = found.input_spectrum[1:] / (2 * np.pi)
     rao = np.where(found.coherence > _COHERENT, found.coherent_rao, np.nan)[1:]
     waves = wave is not None and np.any(wave)
+    height, period = _sea(omega, density) if waves else (None, None)
     return Side(
         case=Path(series.source).stem,
-        **(_sea(omega, density) if waves else _Sea(wave_height=None, wave_period=None)),
+        wave_height=height,
+        wave_period=period,
         wind_speed=None if wind is None else float(wind.mean()),
         names=names,
         units=tuple(units.values()),
@@ -290,9 +287,11 @@ def _of_spectra(table: FrequencyTable, label: str) -> Side:
     energy = sea > 1e-4 * sea.max()
     wave = np.where(energy, sea, np.nan)[:, None]
     figures = {"std": found.std, "equivalent": found.equivalent}
+    height, period = _sea(table.omega, sea) if sea.any() else (None, None)
     return Side(
         case=Path(table.source).stem,
-        **(_sea(table.omega, sea) if sea.any() else _Sea(wave_height=None, wave_period=None)),
+        wave_height=height,
+        wave_period=period,
         wind_speed=None,
         names=names,
         units=units,
@@ -303,17 +302,12 @@ def _of_spectra(table: FrequencyTable, label: str) -> Side:
     )
 
 
-class _Sea(TypedDict):
-    wave_height: float | None
-    wave_period: float | None
-
-
-def _sea(omega: np.ndarray, spectrum: np.ndarray) -> _Sea:
+def _sea(omega: np.ndarray, spectrum: np.ndarray) -> tuple[float, float | None]:
     """Return significant height and energy period of a wave spectrum (n), None in still water."""
     low, high = (2 * np.pi * f for f in _SEA_BAND)
     inside = (omega >= low) & (omega <= high)
     at, density = omega[inside], spectrum[inside]
     energy, inverse = map(float, moments(density, at, [0, -1]))
     if not energy > 0:
-        return {"wave_height": 0.0, "wave_period": None}
-    return {"wave_height": 4 * energy**0.5, "wave_period": 2 * np.pi * inverse / energy}
+        return 0.0, None
+    return 4 * energy**0.5, 2 * np.pi * inverse / energy

@@ -80,7 +80,7 @@ class Records:
         as the files have them.
     origins : dict of str to FileChannel
         The columns of the first file that were read.
-    names, units : tuple of str
+    names : tuple of str
         Channels (c) that the model has and that move.
     channels : list of (t, c) arrays
         Their values in SI.
@@ -106,7 +106,6 @@ class Records:
     thrust: list[np.ndarray] | None
     rotor: dict[str, list[np.ndarray]]
     names: tuple[str, ...]
-    units: tuple[str, ...]
     origins: dict[str, FileChannel]
     description: str
     channels: list[np.ndarray]
@@ -120,6 +119,16 @@ class Records:
     def duration(self) -> float:
         """Length of the shortest record without its transient [s]."""
         return (min(len(w) for w in self.waves) - self.start) * self.step
+
+    @property
+    def cut_waves(self) -> list[np.ndarray]:
+        """The waves of each record without the transient."""
+        return self.cut(self.waves)
+
+    @property
+    def cut_channels(self) -> list[np.ndarray]:
+        """The channels of each record without the transient."""
+        return self.cut(self.channels)
 
     def cut(self, arrays: Sequence[np.ndarray]) -> list[np.ndarray]:
         """Return series of whole records without the transient."""
@@ -174,7 +183,6 @@ def reference_records(
         thrust=data.get(THRUST),
         rotor={name: data[name] for name in ROTOR if name in data},
         names=tuple(moving),
-        units=tuple(units[n] for n in moving),
         origins={name: each[0].origins[name] for name in data},
         description=each[0].description,
         channels=[np.stack([data[n][k] for n in moving], axis=1) for k in range(len(each))],

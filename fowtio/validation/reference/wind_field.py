@@ -7,6 +7,7 @@ from scipy.ndimage import map_coordinates
 
 from fowtio.formats.openfast.turbsim import hub_wind
 from model import fourier
+from model.conventions import even_angles
 from model.environment.rotor_wind import RotorSensitivity
 from model.environment.wind_field import WindField
 
@@ -30,7 +31,7 @@ def wind_over_rotor(
     (t,) array
         [m/s]
     """
-    angle = azimuth[:, None] + 2 * np.pi * np.arange(rotor.blades) / rotor.blades
+    angle = azimuth[:, None] + even_angles(rotor.blades)
     arms = rotor.radius * np.stack([np.cos(angle), np.sin(angle)])[..., None]
     now = np.rint(time / field.time[1])[:, None, None] % len(field.time)
     row = (field.hub_height + arms[0] - field.z[0]) / (field.z[1] - field.z[0])

@@ -85,7 +85,7 @@ def check_constant(
 def _sea(model: TransferModel, records: Records) -> list[ChannelFinding]:
     """Waves whose height or period is not that of the load case."""
     hertz, spectrum = model.frequency, model.waves.sum(axis=0)
-    waves = records.cut(records.waves)
+    waves = records.cut_waves
     expected, variance = trapezoid(spectrum, hertz), float(np.mean([w.var() for w in waves]))
     if expected <= 0 or variance <= 0:
         return []
@@ -126,7 +126,7 @@ def _agreement(
     """
     aligned = [
         _Alignment(estimate([w], [y], records.step, model.segment), model)
-        for w, y in zip(records.cut(records.waves), records.cut(records.channels), strict=True)
+        for w, y in zip(records.cut_waves, records.cut_channels, strict=True)
     ]
     files = [file_name(f) for f in records.files]
     out = [f for file, a in zip(files, aligned, strict=True) if (f := a.finding(file))]

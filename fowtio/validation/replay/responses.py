@@ -116,7 +116,7 @@ class Replay:
 
 def replay_waves(model: TransferModel, records: Records, reference: Estimate) -> Replay:
     """Replay the records of one long-crested sea without wind."""
-    smoothed, unsmoothed = _rao(model)
+    smoothed, unsmoothed, incoherent_rao = _rao(model)
     frequency = reference.frequency
     # the waves before the cut still act after it
     waves = estimate(
@@ -127,10 +127,9 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
     outside_waves = (model.incoherent - model.incoherent_in_waves).sum(axis=0) * model.spacing
     to_wave = model.to_wave[model.main_heading]
     series = [_driven(w, to_wave, model, records) for w in records.waves]
-    incoherent_rao = _incoherent_rao(model)
 
     def response(linear: Sequence[np.ndarray]) -> RecordsResponse:
-        spectra = estimate(records.cut(records.waves), linear, records.step, model.segment)
+        spectra = estimate(records.cut_waves, linear, records.step, model.segment)
         return RecordsResponse(
             std=np.hypot(spectra.std, model.std(model.incoherent)),
             rao=np.hypot(spectra.energy_rao, incoherent_rao),
@@ -196,7 +195,7 @@ def replay_simulated(
     each = tuple(counted(one, records.step, model.names) for one in series)
     means = [[one[name][mean_from:].mean() for name in model.names] for one in simulated]
     statistics = replace(of_all(each, model.names), mean=np.mean(means, axis=0))
-    spectra = estimate(records.cut(records.waves), series, records.step, model.segment)
+    spectra = estimate(records.cut_waves, series, records.step, model.segment)
     of_waves, of_wind = model.response_spectra(_recorded_waves(model, reference))
     # The phases of the other wind inputs are random, and so are the headings of the waves.
     random = (model.of_cross_wind if source else of_wind) * ("field" not in winds[0])
@@ -326,30 +325,27 @@ def respond_with_quadratic_drag(
         series = [
             _compared(_simulated(variant, records, k), records) for k in range(len(records.waves))
         ]
-        spectra = estimate(records.cut(records.waves), series, records.step, model.segment)
+        spectra = estimate(records.cut_waves, series, records.step, model.segment)
         responses[name] = RecordsResponse(std=spectra.std, rao=spectra.energy_rao, series=series)
     return responses
 
 
-def _rao(model: TransferModel) -> tuple[np.ndarray, np.ndarray]:
+def _rao(model: TransferModel) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """RAO magnitudes (n, c) for the main heading through the window, and as they are.
 
     All energy of the response counts: the incoherent part too, where the waves have energy.
+    The third result is that part alone, through the window.
     """
     waves = model.waves[model.main_heading][:, None]
     transfer = np.abs(model.to_wave[model.main_heading])
     power = transfer**2 * waves + model.incoherent_in_waves
     with np.errstate(divide="ignore", invalid="ignore"):
         magnitude = np.where(waves > 0, np.sqrt(power / waves), transfer)
-        smooth = np.sqrt(model.through_window(power) / model.through_window(waves))
-    return smooth, model.at_estimate(magnitude)
-
-
-def _incoherent_rao(model: TransferModel) -> np.ndarray:
-    """Incoherent part of the RAO magnitudes (n, c) through the window."""
-    waves = model.through_window(model.waves[model.main_heading][:, None])
-    with np.errstate(divide="ignore", invalid="ignore"):
-        return np.sqrt(model.through_window(model.incoherent_in_waves) / waves)
+        smooth, incoherent = (
+            np.sqrt(model.through_window(part) / model.through_window(waves))
+            for part in (power, model.incoherent_in_waves)
+        )
+    return smooth, model.at_estimate(magnitude), incoherent
 
 
 def _driven(record: np.ndarray, transfer: np.ndarray, model: TransferModel, records: Records):
@@ -387,12 +383,11 @@ def _mean_wind_change(model: TransferModel, records: Records) -> float:
     point, per_speed = model.point, float(model.point.system.wind_force[0])
     if records.thrust is None or per_speed <= 0 or point.mean.mooring is None:
         return 0.0
-    if point.operation.parked is not None:  # the tower's drag is no thrust
-        return 0.0
-    if "PtfmPitch" not in records.names:
+    # the drag of a parked turbine's tower is no thrust
+    if point.operation.parked is not None or "PtfmPitch" not in records.names:
         return 0.0
     column = records.names.index("PtfmPitch")
-    pitch = np.mean([c[:, column].mean() for c in records.cut(records.channels)])
+    pitch = np.mean([c[:, column].mean() for c in records.cut_channels])
     thrust = np.mean([t.mean() for t in records.cut(records.thrust)])
     thrust *= np.cos(model.prediction.model.structure.rotor.tilt - pitch)
     pushed = thrust + point.turbine.tower_drag

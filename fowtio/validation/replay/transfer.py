@@ -8,6 +8,7 @@ from functools import cached_property
 from typing import Any
 
 import numpy as np
+from scipy.integrate import cumulative_trapezoid
 
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
@@ -38,8 +39,6 @@ class TransferModel:
         The load case as `fowtio run` solves it.
     response : Response
         Solution on its own frequencies.
-    modes : Modes
-        Natural modes with the linearised drag damping.
     names : tuple of str
         Channels (c).
     segment, step : float
@@ -67,7 +66,6 @@ class TransferModel:
 
     prediction: LoadCaseResult
     response: Response
-    modes: Modes
     names: tuple[str, ...]
     segment: float
     step: float
@@ -185,21 +183,10 @@ class TransferModel:
         return np.sqrt(spectrum.sum(axis=0) * self.spacing)
 
 
-def resonances(modes: Modes, names: Sequence[str]) -> np.ndarray:
-    """Natural frequency [Hz] and damping ratio of the modes in the channels `names` (p, 2)."""
-    rows = [
-        (omega / (2 * np.pi), ratio)
-        for mode, omega, ratio in zip(
-            modes.names, modes.frequency, modes.damping_ratio, strict=True
-        )
-        if MOTION_CHANNELS.get(mode, ("",))[0] in names
-    ]
-    return np.array(rows).reshape(-1, 2)
-
-
 def slowest_period(modes: Modes, names: Sequence[str]) -> float:
     """Longest natural period [s] of the modes that the channels `names` show, 0 without any."""
-    return 1 / min(resonances(modes, names)[:, 0], default=np.inf)
+    shown = [MOTION_CHANNELS.get(mode, ("",))[0] in names for mode in modes.names]
+    return 1 / min(modes.frequency[shown] / (2 * np.pi), default=np.inf)
 
 
 def transfer_model(
@@ -222,19 +209,44 @@ def transfer_model(
         result = solve_again(result, frequencies=(), frequency_high=nyquist, frequency_count=POINTS)
     spacing = 1 / max(PER_WINDOW * segment, MEMORY * prediction.model.time_scale)
     frequency = np.arange(1, round(nyquist / spacing) + 1) * spacing
-    omega = 2 * np.pi * frequency
-    wind = result.response.excitation.wind_spectrum[:, None] * 2 * np.pi
-    hub = np.zeros_like(omega) if point.wind is None else wind_spectrum(point.wind, omega)
+    uniform_omega, response = 2 * np.pi * frequency, result.response
+    hub = (
+        np.zeros_like(frequency) if point.wind is None else wind_spectrum(point.wind, uniform_omega)
+    )
+
+    excitation, rotating = response.excitation, point.rotating(response)
+    channels, omega = channel_response(point.outputs.select(names), response), excitation.omega
+    solved = (uniform_omega <= omega[-1] * (1 + 1e-9))[:, None]
+    first = channels.headings + 1
+    inputs = excitation.stacked(channels.transfer.shape[1])[first:]
+    cross_wind = np.einsum("cgn,gn->nc", np.abs(channels.transfer[:, first:]) ** 2, inputs)
+    lines, periodic = np.zeros_like(cross_wind), None
+    if rotating is not None:
+        index = [point.outputs.names.index(name) for name in names]
+        cross_wind, lines = cross_wind + rotating.spectra[:, index], rotating.lines[:, index]
+        if rotating.periodic and rotating.periodic.fundamental:
+            periodic = replace(rotating.periodic, amplitude=rotating.periodic.amplitude[index])
+
+    def uniform(spectra: np.ndarray) -> np.ndarray:
+        return solved * _in_bands(spectra, omega, frequency)
+
     return TransferModel(
         prediction=prediction,
+        response=response,
         names=tuple(names),
         segment=segment,
         step=step,
         frequency=frequency,
-        waves=input_spectra(omega, case.seas).wave_spectrum * 2 * np.pi,
-        wind=_in_bands(wind, result.omega, frequency)[:, 0],
+        to_wave=solved * interpolated(channels.to_wave, omega, frequency),
+        to_wind=solved * interpolated(channels.to_wind, omega, frequency),
+        of_cross_wind=uniform(cross_wind),
+        incoherent=uniform(channels.incoherent + lines),
+        periodic=periodic,
+        lines=uniform(lines),
+        mean=channels.mean,
+        waves=input_spectra(uniform_omega, case.seas).wave_spectrum * 2 * np.pi,
+        wind=_in_bands(excitation.wind_spectrum[:, None], result.omega, frequency)[:, 0],
         hub_wind=hub * 2 * np.pi,
-        **_solution(point, result.response, names, frequency),
     )
 
 
@@ -250,40 +262,7 @@ def solve_again(result: LoadCaseResult, **changes: Any) -> LoadCaseResult:
 def uniform_spectra(result: LoadCaseResult, names: Sequence[str], hertz: np.ndarray) -> np.ndarray:
     """Return response spectra (k, c) per Hz at the multiples (k,) of a frequency."""
     spectra = result.spectra[:, [result.channels.index(name) for name in names]]
-    return _in_bands(spectra * 2 * np.pi, result.omega, hertz)
-
-
-def _solution(
-    point: OperatingPoint, response: Response, names: Sequence[str], frequency: np.ndarray
-) -> dict[str, Any]:
-    """Return the fields of a `TransferModel` that depend on its response."""
-    excitation, rotating = response.excitation, point.rotating(response)
-    channels, omega = channel_response(point.outputs.select(names), response), excitation.omega
-    solved = (2 * np.pi * frequency <= omega[-1] * (1 + 1e-9))[:, None]
-    first = channels.headings + 1
-    inputs = excitation.stacked(channels.transfer.shape[1])[first:]
-    cross_wind = np.einsum("cgn,gn->nc", np.abs(channels.transfer[:, first:]) ** 2, inputs)
-    lines, periodic = np.zeros_like(cross_wind), None
-    if rotating is not None:
-        index = [point.outputs.names.index(name) for name in names]
-        cross_wind, lines = cross_wind + rotating.spectra[:, index], rotating.lines[:, index]
-        if rotating.periodic and rotating.periodic.fundamental:
-            periodic = replace(rotating.periodic, amplitude=rotating.periodic.amplitude[index])
-
-    def uniform(spectra: np.ndarray) -> np.ndarray:
-        return solved * _in_bands(spectra * 2 * np.pi, omega, frequency)
-
-    return {
-        "response": response,
-        "modes": point.modes_with_drag(response),
-        "to_wave": solved * interpolated(channels.to_wave, omega, frequency),
-        "to_wind": solved * interpolated(channels.to_wind, omega, frequency),
-        "of_cross_wind": uniform(cross_wind),
-        "incoherent": uniform(channels.incoherent + lines),
-        "periodic": periodic,
-        "lines": uniform(lines),
-        "mean": channels.mean,
-    }
+    return _in_bands(spectra, result.omega, hertz)
 
 
 def interpolated(values: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -> np.ndarray:
@@ -307,11 +286,11 @@ def interpolated(values: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -
 def _in_bands(spectra: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -> np.ndarray:
     """Return the means of spectra (n, c) over the bands around evenly spaced frequencies (k,) [Hz].
 
-    A resonance that is narrower than a band keeps its energy.
+    The spectra are per rad/s, the means per Hz. A resonance that is narrower than a band keeps its
+    energy.
     """
     step = 2 * np.pi * frequency[0]
     edges = 2 * np.pi * np.append(frequency, frequency[-1] + frequency[0]) - step / 2
-    parts = (spectra[1:] + spectra[:-1]) / 2 * np.diff(omega)[:, None]
-    below = np.concatenate([np.zeros((1, spectra.shape[1])), np.cumsum(parts, axis=0)])
+    below = cumulative_trapezoid(spectra * 2 * np.pi, omega, axis=0, initial=0)
     means = np.diff(interpolated(below, omega, edges / (2 * np.pi)), axis=0) / step
     return np.maximum(means, 0.0)  # rounding

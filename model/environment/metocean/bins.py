@@ -16,16 +16,14 @@ from model.environment.metocean.joint_distribution import (
     variable_to_normal,
 )
 
-_NODES = {n: np.polynomial.legendre.leggauss(n) for n in (2, 3, 4, 6)}
-
 
 def binned_states(
     model: JointDistribution,
     to_hub: float,
     *,
-    wind_edges=None,
-    height_edges=None,
-    period_edges=None,
+    wind_edges=range(0, 31, 2),
+    height_edges=range(15),
+    period_edges=range(2, 22, 2),
     min_probability: float = 0.0,
 ) -> tuple[NDArray, NDArray, NDArray, NDArray]:
     """Return wind speed, Hs, Tp and probability of the bins of a joint distribution.
@@ -54,17 +52,8 @@ def binned_states(
         raise ValueError(
             f"a table needs wind speed, Hs and Tp; the distribution has {', '.join(model.names)}"
         )
-    wind_edges = (
-        np.arange(0.0, 31.0, 2.0) if wind_edges is None else np.asarray(wind_edges, dtype=float)
-    )
-    height_edges = (
-        np.arange(0.0, 15.0, 1.0) if height_edges is None else np.asarray(height_edges, dtype=float)
-    )
-    period_edges = (
-        np.arange(2.0, 22.0, 2.0) if period_edges is None else np.asarray(period_edges, dtype=float)
-    )
     wind, height, period = model.variables
-    u, pu = _split(wind, None, wind_edges / to_hub, 6)
+    u, pu = _split(wind, None, np.divide(wind_edges, to_hub), 6)
     h, ph = _split(height, u, height_edges, 4)
     t, pt = _split(period, h, period_edges, 2)
     weight = pu[:, None, None] * ph[:, :, None] * pt
@@ -91,7 +80,7 @@ def _split(variable, given, edges, nodes: int):
     Gauss's points in the distribution function, so that the probabilities of a bin's points add up
     to the bin's.
     """
-    point, weight = _NODES[nodes]
+    point, weight = np.polynomial.legendre.leggauss(nodes)
     inner = np.asarray(edges, dtype=float)[1:-1]
     at = None if given is None else np.asarray(given)[..., None]
     z = variable_to_normal(variable, inner, at)

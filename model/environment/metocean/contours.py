@@ -24,7 +24,7 @@ from numpy.typing import ArrayLike, NDArray
 from scipy.spatial import HalfspaceIntersection
 from scipy.special import log_ndtr, ndtri
 
-from model.conventions import HOURS_PER_YEAR
+from model.conventions import HOURS_PER_YEAR, unit_vector
 from model.environment.metocean.joint_distribution import (
     WIND,
     JointDistribution,
@@ -79,7 +79,7 @@ def iform_contour(distribution: JointDistribution, beta: float, count: int = 181
     (count, 2) array
         States in the order of the variables.
     """
-    return to_physical(distribution, beta * _circle(np.linspace(0, 2 * np.pi, count)))
+    return to_physical(distribution, beta * unit_vector(np.linspace(0, 2 * np.pi, count)))
 
 
 def iform_surface(
@@ -100,7 +100,7 @@ def iform_surface(
         States in the order of the variables.
     """
     polar = np.linspace(0, np.pi, levels)[:, None]
-    circle = np.sin(polar)[..., None] * _circle(np.linspace(0, 2 * np.pi, around))
+    circle = np.sin(polar)[..., None] * unit_vector(np.linspace(0, 2 * np.pi, around))
     first = np.broadcast_to(-np.cos(polar), circle.shape[:-1])
     return to_physical(distribution, beta * np.concatenate([first[..., None], circle], axis=-1))
 
@@ -132,9 +132,8 @@ def isoline(
         If the contour does not reach the value.
     """
     first, radius = _isoline_radius(distribution, beta, value)
-    circle = radius * _circle(angle)
-    first_column = np.full((len(circle), 1), first)
-    return to_physical(distribution, np.concatenate([first_column, circle], axis=-1))
+    circle = radius * unit_vector(angle)
+    return to_physical(distribution, np.insert(circle, 0, first, axis=-1))
 
 
 def crest(
@@ -171,9 +170,7 @@ def crest(
         return sign[kind] * to_physical(distribution, np.insert(u, 0, first, axis=-1))[..., 2]
 
     angle = _maximise_on_circle(period, radius)
-    return to_physical(
-        distribution, np.array([first, radius * np.cos(angle), radius * np.sin(angle)])
-    )
+    return to_physical(distribution, np.append(first, radius * unit_vector(angle)))
 
 
 def highest_sea(distribution: JointDistribution, beta: float) -> NDArray:
@@ -183,7 +180,7 @@ def highest_sea(distribution: JointDistribution, beta: float) -> NDArray:
         return to_physical(distribution, np.insert(u, 2, 0.0, axis=-1))
 
     angle = _maximise_on_circle(lambda u: state(u)[..., 1], beta)
-    return state(beta * _circle(angle))
+    return state(beta * unit_vector(angle))
 
 
 def level_range(distribution: JointDistribution, beta: float) -> tuple[float, float]:
@@ -212,7 +209,7 @@ def highest_density_contour(
     (count, 2) array
     """
     level = np.log(_highest_density_level(distribution, probability))
-    direction = _circle(np.linspace(0, 2 * np.pi, count))
+    direction = unit_vector(np.linspace(0, 2 * np.pi, count))
     axis = np.linspace(-4, 4, 161)
     grid = np.stack(np.meshgrid(axis, axis, indexing="ij"), axis=-1)
     mode = np.argmax(density(distribution, to_physical(distribution, grid)))
@@ -290,10 +287,6 @@ def wind_factor(height: float, hub_height: float, exponent: float) -> float:
     return (height / hub_height) ** exponent
 
 
-def _circle(angle: ArrayLike) -> NDArray:
-    return np.stack([np.cos(angle), np.sin(angle)], axis=-1)
-
-
 def _isoline_radius(
     distribution: JointDistribution, beta: float, value: float
 ) -> tuple[float, float]:
@@ -319,7 +312,7 @@ def _maximise_on_circle(function: Callable[[NDArray], NDArray], radius: float) -
     centre, half = 0.0, np.pi
     for _ in range(12):
         angle = centre + half * np.linspace(-1, 1, 65)
-        centre = float(angle[np.argmax(function(radius * _circle(angle)))])
+        centre = float(angle[np.argmax(function(radius * unit_vector(angle)))])
         half /= 16
     return centre
 
@@ -349,7 +342,7 @@ def _tangent_polygon(states: NDArray, beyond: int, count: int) -> NDArray:
     """Return the polygon (k, 2) of tangents that leave `beyond` of the states (n, 2) outside."""
     mean, std = states.mean(axis=0), states.std(axis=0)
     scaled = (states - mean) / std
-    normal = _circle(np.linspace(0, 2 * np.pi, count)[:-1])
+    normal = unit_vector(np.linspace(0, 2 * np.pi, count)[:-1])
     rank = len(states) - beyond
     along = (scaled[:, 0] * c + scaled[:, 1] * s for c, s in normal)
     tangent = np.array([np.partition(a, rank)[rank] for a in along])

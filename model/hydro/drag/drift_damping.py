@@ -36,6 +36,7 @@ from model.hydro.drag.third_order import (
     relative_velocity,
 )
 from model.hydro.qtf import QTF
+from model.hydro.scales import largest_of_kind
 
 _COUNT = 32  # frequencies of the waves
 _TAILS = 0.005, 0.98  # of the energy of the waves, that lie outside of these frequencies
@@ -179,8 +180,8 @@ class DriftDrag:
     @property
     def dofs(self) -> np.ndarray:
         """Platform motions that have a force, of the last axis of `force`."""
-        size = np.abs(self.force).reshape(-1, 2, 3).max(axis=0)
-        return np.flatnonzero(size > _MIN_FRACTION * size.max(axis=1, keepdims=True))
+        size = np.abs(self.force).reshape(-1, 6).max(axis=0)
+        return np.flatnonzero(size > _MIN_FRACTION * largest_of_kind(size))
 
     def at(self, omega: np.ndarray) -> DriftDrag:
         """Return the drag at other frequencies of the waves (k,), zero outside of those it has."""
@@ -234,8 +235,7 @@ def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
     """
     surface = drift.surface
     assert surface is not None
-    body = rates.waves[:, :, 0] / np.maximum(rates.amplitude[:, :1], np.finfo(np.float32).tiny)
-    body = _interpolated(body, _fractional_indices(rates.omega, surface.omega)[None])
+    body = _per_amplitude(rates.waves, rates, surface.omega[None])
     both = surface.velocity - surface.drag.motion @ body
     elevation = surface.elevation - surface.drag.rise @ (body / (1j * surface.omega))
     pairs = both.reshape(len(both), -1, 2, both.shape[-1])
@@ -279,8 +279,7 @@ def drag_in_groups(
         Whether the drag has a quadratic term.
     """
     waves, std = relative_velocity(groups, rates)
-    waves = waves[:, :, 0] / np.maximum(rates.amplitude[:, :1], np.finfo(np.float32).tiny)
-    waves = _interpolated(waves, _fractional_indices(rates.omega, drift.omega))
+    waves = _per_amplitude(waves, rates, drift.omega)
     moving = np.flatnonzero(_motion_fractions(groups, rates, std) > _MIN_FRACTION)
     force, motion = groups.force[..., moving], groups.motion[:, :, None, moving]
     to_slow = _slow_velocity(drift, rates.omega, receptance[:, moving[:, None], moving])
@@ -310,7 +309,7 @@ def drag_in_groups(
         common = (waves * slow).real @ drift.variance[..., None]
         slow -= common / (4 * std[..., None] ** 2) * waves.conj()
         drift_drag = replace(drift_drag, slow=slow)
-    mean = 2 * (common.swapaxes(1, 2) @ drift_drag.force)[:, 0]
+    mean = 2 * (common.mT @ drift_drag.force)[:, 0]
     drift_drag = replace(drift_drag, mean_force=mean).among(moving, groups.force.shape[-1])
     return drift_drag if drift.surface is None else _side_by_side(drift_drag, at_surface)
 
@@ -326,8 +325,8 @@ def changed_spectra(drift: SlowDrift, drag: DriftDrag, omega: np.ndarray) -> np.
         first, second = np.arange(j, k), np.arange(k - j)
         energy = (density[:, j:] * drift.variance[:, : k - j]).astype(np.float32)[..., None]
         a, b = now[:, first, second], added[:, first, second]
-        out[:, j] = (a * energy).swapaxes(1, 2) @ b.conj()
-        out[:, j] += (b * energy).swapaxes(1, 2) @ (a - b).conj()
+        out[:, j] = (a * energy).mT @ b.conj()
+        out[:, j] += (b * energy).mT @ (a - b).conj()
     index = np.minimum(omega / drift.step[:, None], k)
     return np.moveaxis(_interpolated(np.moveaxis(out, 1, -1), index), -1, 1)
 
@@ -353,9 +352,10 @@ def _slow_velocity(drift: SlowDrift, omega: np.ndarray, receptance: np.ndarray) 
     return sliding_window_view(both.reshape(s, p, p, 2 * k - 1), k, axis=-1)[..., ::-1]
 
 
-def _fractional_indices(grid: np.ndarray, wanted: np.ndarray) -> np.ndarray:
-    """Return the fractional indices of frequencies (s, k) between those of a grid (n,)."""
-    return np.interp(wanted, grid, np.arange(len(grid)))
+def _per_amplitude(values: np.ndarray, rates: PlatformRates, omega: np.ndarray) -> np.ndarray:
+    """Return values (s, i, m, n) per amplitude of the first heading, at frequencies (s, k)."""
+    transfer = values[:, :, 0] / np.maximum(rates.amplitude[:, :1], np.finfo(np.float32).tiny)
+    return _interpolated(transfer, np.interp(omega, rates.omega, np.arange(len(rates.omega))))
 
 
 def _interpolated(values: np.ndarray, index: np.ndarray) -> np.ndarray:

@@ -208,12 +208,16 @@ def mean_drag_increase(covariance: NDArray, mean: NDArray) -> NDArray:
     return 3 * np.pi / 8 * (n * (_WEIGHTS * increase)[..., None, :]).sum(axis=-1)
 
 
+def major_angle(matrix: NDArray) -> NDArray:
+    """Return the angle [rad] of the major axis of symmetric matrices (..., 2, 2)."""
+    return np.arctan2(2 * matrix[..., 0, 1], matrix[..., 0, 0] - matrix[..., 1, 1]) / 2
+
+
 def _projections(covariance: NDArray, mean: NDArray) -> tuple[NDArray, NDArray, NDArray]:
     """Return directions n (..., 2, k) over half a turn, and the mean and √2 σ (..., k) of n'v."""
     # The integrand can have a kink only on the minor axis of E[v v'], so the half turn ends there.
     moment = covariance + mean[..., :, None] * mean[..., None, :]
-    major = np.arctan2(2 * moment[..., 0, 1], moment[..., 0, 0] - moment[..., 1, 1]) / 2
-    angle = major[..., None] + np.pi / 2 * _NODES
+    angle = major_angle(moment)[..., None] + np.pi / 2 * _NODES
     n = np.stack([np.cos(angle), np.sin(angle)], axis=-2)
     width = np.sqrt(2 * np.maximum((covariance @ n * n).sum(axis=-2), 0.0))
     return n, (mean[..., None] * n).sum(axis=-2), width

@@ -319,7 +319,7 @@ def damping_and_force(
     linear = coefficients[:, :-r].reshape(s, -1, 2, 2) * elements.factors[..., None, :]
     pairs = elements.motion.reshape(*elements.factor.shape, 2, p)
     force = linear[..., :1] * pairs[..., :1, :] + linear[..., 1:] * pairs[..., 1:, :]
-    per_velocity = force.reshape(s, -1, p).swapaxes(1, 2)
+    per_velocity = force.reshape(s, -1, p).mT
     damping = per_velocity @ elements.motion + problem.quadratic.linear(coefficients[:, -r:])
     if not problem.waves_drive:
         return damping, None
@@ -365,12 +365,12 @@ def relative_covariance(
         water = as_real(elements.flat_water)
         driven = as_real(wave_rate.reshape(*wave_rate.shape[:2], -1))
         if len(water) > 1:
-            together = driven @ water.swapaxes(1, 2) @ elements.selection
+            together = driven @ water.mT @ elements.selection
         else:  # in double precision items do not notice which others are solved with them
             rows = driven.reshape(-1, driven.shape[-1]).astype(float, copy=False)
             together = rows @ water[0].T.astype(float, copy=False) @ elements.selection
             together = together.reshape(*driven.shape[:2], elements.selection.shape[1])
-        moved -= 2 * together.swapaxes(1, 2)
+        moved -= 2 * together.mT
     first, second = elements.motion[:, ::2], elements.motion[:, 1::2]
     out = np.empty(still.shape)
     out[..., 0, 0] = (moved[:, ::2] * first).sum(axis=-1)

@@ -7,6 +7,7 @@ from functools import cached_property
 
 import numpy as np
 
+from model.conventions import point_motion
 from model.environment.airy import doppler_shifted, wave_kinematics, wavenumber
 from model.hydro.drag.elements import (
     DragMembers,
@@ -47,8 +48,7 @@ class SurfaceDrag:
     @cached_property
     def rise(self) -> np.ndarray:
         """Upward motion (e, 6) per unit of platform motion."""
-        x, y, _ = self.members.position.T
-        return np.stack([0 * x, 0 * x, 0 * x + 1, y, -x, 0 * x], axis=1)
+        return point_motion(self.members.position)[:, 2]
 
     @cached_property
     def flow(self) -> np.ndarray:
@@ -58,7 +58,7 @@ class SurfaceDrag:
     @cached_property
     def force(self) -> np.ndarray:
         """Force (e, 6, 2) on the platform per unit of |u| u η."""
-        return (self.members.factors[..., None] * self.motion.reshape(-1, 2, 6)).swapaxes(1, 2)
+        return (self.members.factors[..., None] * self.motion.reshape(-1, 2, 6)).mT
 
     def slope(self, covariance: np.ndarray, shift: np.ndarray | float = 0.0) -> np.ndarray:
         """Return the mean derivative (s, e, 6, 2) of the force by the velocity, per metre of rise.
@@ -109,4 +109,4 @@ class SurfaceDrag:
 def _covariances(velocity: np.ndarray, elevation: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return cov(u, u) (s, e, 2, 2) and cov(u, η) (s, e, 2, 1)."""
     pairs = velocity.reshape(len(velocity), -1, 2, velocity.shape[-1])
-    return (pairs @ pairs.conj().swapaxes(2, 3)).real, (pairs @ elevation.conj()[..., None]).real
+    return (pairs @ pairs.conj().mT).real, (pairs @ elevation.conj()[..., None]).real

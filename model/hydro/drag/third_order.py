@@ -24,13 +24,14 @@ References
 
 from __future__ import annotations
 
-from dataclasses import dataclass, fields
+from dataclasses import dataclass
 from math import gamma, pi, sqrt
 
 import numpy as np
 import scipy
 
 from model.frequencies import integration_weights
+from model.hydro.drag.elements import major_angle
 from model.hydro.drag.linearisation import DragElements, QuadraticDamping
 
 C3 = sqrt(2 / pi) / 3
@@ -74,7 +75,7 @@ class PlatformRates:
 
     def every(self, step: int) -> PlatformRates:
         """Return the velocities in every second, third ... frequency band."""
-        arrays = {f.name: getattr(self, f.name)[..., ::step] for f in fields(self)}
+        arrays = {name: values[..., ::step] for name, values in vars(self).items()}
         return PlatformRates(**arrays)
 
 
@@ -166,8 +167,8 @@ class LagGrid:
 def _on_last_axis(matrix, values: np.ndarray) -> np.ndarray:
     """Return the product (s, k, m) of a block matrix (s m, s n) and values (s, k, n)."""
     s, k, _ = values.shape
-    numbers = np.ascontiguousarray(values.swapaxes(1, 2), _Complex).reshape(-1, k).view(_Real)
-    return (matrix @ numbers).view(_Complex).reshape(s, -1, k).swapaxes(1, 2)
+    numbers = np.ascontiguousarray(values.mT, _Complex).reshape(-1, k).view(_Real)
+    return (matrix @ numbers).view(_Complex).reshape(s, -1, k).mT
 
 
 def group_elements(
@@ -257,10 +258,10 @@ def third_order_terms(
     kurtosis *= -24 * C3 * lags.step[:, None]
     limited = 1 / np.sqrt(1 + _LIMIT * np.abs(kurtosis))
     strength = (std * limited)[..., None]
-    driven = (strength * force).swapaxes(1, 2) @ kernel.reshape(s, g, -1)
+    driven = (strength * force).mT @ kernel.reshape(s, g, -1)
     memory = lags.transform(driven.reshape(s, p * g, -1)).reshape(s, p, g, -1)
     drives = _Real(-18 * C3**2) * strength
-    damping = ((drives * motion).swapaxes(1, 2)[:, None] @ memory.view(_Real)).view(_Complex)
+    damping = ((drives * motion).mT[:, None] @ memory.view(_Real)).view(_Complex)
     water = drives[..., None] * groups.water
     spectrum = _force_spectrum(lags, cube, sqrt(6) * C3 * strength * std[..., None] * force)
     if groups.quadratic.any():
@@ -276,7 +277,7 @@ def third_order_terms(
 def _force_spectrum(lags: LagGrid, power: np.ndarray, push: np.ndarray) -> np.ndarray:
     """Return the spectra (s, p, p, n) of the force with the covariance Σ push ρⁿ push, given ρⁿ."""
     s, g, p = push.shape
-    across = push.swapaxes(1, 2) * _Real(1 / sqrt(pi))
+    across = push.mT * _Real(1 / sqrt(pi))
     later = across[:, None] @ (across @ power.reshape(s, g, -1)).reshape(s, p, g, -1)
     first, second = np.triu_indices(p)
     both = np.concatenate([later[:, first, second], later[:, second, first, -2:0:-1]], axis=-1)
@@ -374,7 +375,7 @@ def main_direction(covariance: np.ndarray) -> tuple[np.ndarray, np.ndarray, np.n
     """Return the largest deviation (s, e) of two-dimensional velocities, and its direction."""
     a, b, c = covariance[..., 0, 0], covariance[..., 1, 1], covariance[..., 0, 1]
     std = np.sqrt((a + b) / 2 + np.hypot((a - b) / 2, c))
-    angle = np.arctan2(2 * c, a - b) / 2
+    angle = major_angle(covariance)
     return std, np.cos(angle), np.sin(angle)
 
 
@@ -391,9 +392,9 @@ def _alike(
     water = one * sampled[:, ::2] + two * sampled[:, 1::2]
     numbers = _in_waves(motion, water.astype(_Complex, copy=False), rates)
     numbers = numbers.reshape(*first.shape, -1).view(_Real)
-    products = numbers @ numbers.swapaxes(1, 2)
+    products = numbers @ numbers.mT
     if np.any(rates.others):
-        products += motion @ rates.others.sum(axis=-1).real @ motion.swapaxes(1, 2)
+        products += motion @ rates.others.sum(axis=-1).real @ motion.mT
     size = np.sqrt(np.maximum(np.diagonal(products, axis1=1, axis2=2), _TINY))
     return products / size[:, :, None] / size[:, None]
 

@@ -22,8 +22,10 @@ from scipy.sparse import coo_array
 from scipy.sparse.csgraph import connected_components
 
 from model.conventions import PLATFORM_DOFS, freeze
+from model.frequencies import midpoints
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.radiation import added_mass_of_damping, retardation_transform
+from model.hydro.scales import largest_of_kind
 from model.state_space.equations import froude_factor
 from model.state_space.radiation.passivity import (
     DampingCheck,
@@ -42,6 +44,7 @@ from model.state_space.rational import (
     reweighted,
     stalled,
     starting_poles,
+    weighted_parts,
 )
 from model.state_space.sensitivity import ResponseSensitivity
 
@@ -110,31 +113,27 @@ class RadiationFit:
 
 
 def fit_radiation(
-    hydro: HydroCoefficients,
-    responses: ResponseSensitivity | None = None,
-    *,
-    data: ArrayLike | None = None,
+    hydro: HydroCoefficients, responses: ResponseSensitivity, data: NDArray
 ) -> RadiationFit:
     """Return a stable, passive state space of the radiation of a body.
 
     Parameters
     ----------
-    responses : ResponseSensitivity, optional
+    responses : ResponseSensitivity
         To be met. Poles are placed where errors of K change them much.
-    data : (d,) array, optional
-        Frequencies at which the coefficients were computed [rad/s]. The default is all of `hydro`.
+    data : (d,) array
+        Frequencies at which the coefficients were computed [rad/s].
     """
-    natural = np.zeros(0) if responses is None else responses.natural
-    data = _beside_singularities(hydro, np.asarray(hydro.omega if data is None else data))
-    omega, floor = _fitting_grid(data, natural, _TOP * froude_factor(hydro))
-    per_error = np.zeros((len(omega), 6, 6)) if responses is None else responses.to_radiation(omega)
+    data = _beside_singularities(hydro, data)
+    omega, floor = _fitting_grid(data, responses.natural, _TOP * froude_factor(hydro))
+    per_error = responses.to_radiation(omega)
     k = retardation_transform(hydro, omega)
     peak = np.maximum(np.abs(k[floor == 1]).max(axis=0), 1e-300)
     noise = _noise(hydro, omega) / peak
     trust = np.where(noise > _NOISY, _TARGET / np.maximum(noise, _NOISY), 1.0)
     known = KnownRadiation(omega=omega, k=k, floor=floor, trust=trust)
     inertia = omega[known.nodes][-1] * np.abs(np.diag(infinite_added_mass(hydro)))
-    significant = _significant(np.abs(known.k[known.nodes].real).max(axis=0), inertia)
+    significant = _significant(np.abs(k[known.nodes].real).max(axis=0), inertia)
     blocks = _blocks(significant)
     first = [_fit_block(known, per_error, block) for block in blocks]
     fits, after = refine_radiation([f.fit for f in first], blocks, known, responses)
@@ -145,7 +144,7 @@ def fit_radiation(
     a, b, c = _stack(blocks, fits)
     memory = frequency_response(a, b, c, omega[known.nodes])
     fitted = memory + 1j * omega[known.nodes, None, None] * change
-    error = np.abs(fitted - known.k[known.nodes]).max(axis=0) / peak
+    error = np.abs(fitted - k[known.nodes]).max(axis=0) / peak
     return RadiationFit(
         a=a,
         b=b,
@@ -167,7 +166,7 @@ def _fitting_grid(data: NDArray, natural: NDArray, top: float) -> tuple[NDArray,
     low, high = data[0], data[-1]
     resonances = np.outer(natural, _AROUND_RESONANCE).ravel()
     inside = (resonances > low) & (resonances < high)
-    between = np.concatenate([(data[1:] + data[:-1]) / 2, resonances[inside]])
+    between = np.concatenate([midpoints(data), resonances[inside]])
     tail = np.linspace(high, max(1.35 * high, top), 16)[1:]
     beyond = np.concatenate(
         [low / np.array([4, 2]), resonances[~inside], tail, high * np.array([1.5, 2])]
@@ -210,7 +209,7 @@ def _significant(peak: NDArray, inertia: NDArray) -> NDArray:
     varies without damping is not causal; it is numerical noise.
     """
     diagonal = np.diag(peak)
-    largest = np.repeat([diagonal[:3].max(), diagonal[3:].max()], 3)
+    largest = largest_of_kind(diagonal)
     # a hull of strips alone has no radiation
     live = (diagonal > _ROUNDING * largest) & (diagonal > 1e-12 * inertia)
     coupled = peak > _SIGNIFICANT * np.sqrt(np.outer(diagonal, diagonal))
@@ -283,7 +282,7 @@ def _block_problem(known: KnownRadiation, per_error: NDArray, block: list[int]) 
     Where the damping is small its own error has more weight: that is at low frequency, where modes
     that are damped by drag are.
     """
-    rows, columns = np.array(block)[np.array(np.triu_indices(len(block)))]
+    rows, columns = np.take(block, np.triu_indices(len(block)))
     omega, nodes, k = known.omega[:, None], known.nodes, known.k[:, rows, columns]
     peak = np.maximum(np.abs(k[nodes]).max(axis=0), 1e-300)
     factor = _RESPONSE_WEIGHT * np.where(nodes, 1.0, _RESPONSE_BETWEEN)[:, None]
@@ -333,8 +332,8 @@ def _least_squares(columns, g, weight) -> tuple[NDArray, NDArray]:
     """Return free coefficients (c f) by pair, and the inverse root of the normal equations."""
     out, roots = [], []
     for k in range(g.shape[1]):
-        tall = np.concatenate([weight[0][:, [k]] * columns.real, weight[1][:, [k]] * columns.imag])
-        target = np.concatenate([weight[0][:, k] * g[:, k].real, weight[1][:, k] * g[:, k].imag])
+        tall = weighted_parts(columns, weight[..., k])
+        target = weighted_parts(g[:, [k]], weight[..., k]).ravel()
         q, r = np.linalg.qr(tall)
         inverse = np.linalg.pinv(r, rcond=1e-10)
         out.append(inverse @ (q.T @ target))

@@ -13,6 +13,7 @@ from numpy.typing import NDArray
 from scipy.linalg import block_diag, eigvals
 from scipy.optimize import nnls
 
+from model.frequencies import midpoints
 from model.state_space.rational import RationalFit, frequency_response, realisation
 
 ROUNDING = 1e-5  # negative eigenvalue of the scaled damping matrix that counts as zero
@@ -129,10 +130,10 @@ def min_damping(
     values = values[np.isfinite(values)]
     crossings = np.abs(values.imag[np.abs(values.real) < 1e-6 * np.abs(values)])
     crossings = np.unique(crossings[(crossings > 0) & (crossings < 100 * top)])
-    between = (crossings[1:] + crossings[:-1]) / 2
+    between = midpoints(crossings)
     grid = np.unique(np.concatenate([np.geomspace(top / 1e4, 100 * top, 4000), between]))
     damping = frequency_response(a, b, c, grid).real / np.outer(scale, scale)
-    lowest = np.linalg.eigvalsh((damping + np.swapaxes(damping, 1, 2)) / 2)[:, 0]
+    lowest = np.linalg.eigvalsh((damping + damping.mT) / 2)[:, 0]
     minima = np.flatnonzero((lowest[1:-1] < lowest[:-2]) & (lowest[1:-1] <= lowest[2:])) + 1
     return float(lowest.min()), [float(w) for w in grid[minima[lowest[minima] < 0]]]
 

@@ -31,6 +31,9 @@ from model.state_space.rational import (
     orthogonal,
     parts,
     pole_at,
+    real_matrix,
+    side_by_side,
+    weighted_parts,
 )
 from model.state_space.sensitivity import PHASE_WEIGHT, ResponseSensitivity
 
@@ -87,7 +90,7 @@ def refine_radiation(
     fits: Sequence[RationalFit],
     blocks: Sequence[Sequence[int]],
     known: KnownRadiation,
-    responses: ResponseSensitivity | None,
+    responses: ResponseSensitivity,
 ) -> tuple[list[RationalFit], float]:
     """Return fits of all blocks with a smaller largest error of any pair or response.
 
@@ -99,8 +102,8 @@ def refine_radiation(
         Passive fits of G = K / (i omega), one for each block.
     blocks : sequence of sequence of int
         Platform motions of each block.
-    responses : ResponseSensitivity, optional
-        None for the pairs alone.
+    responses : ResponseSensitivity
+        To be met.
 
     Returns
     -------
@@ -110,7 +113,7 @@ def refine_radiation(
     """
     if not fits:
         return [], 0.0
-    problem = _Refinement(fits, blocks, known, _no_responses() if responses is None else responses)
+    problem = _Refinement(fits, blocks, known, responses)
     best = now = _reweight(problem, problem.even_weights(), _ROUNDS)
     idle = 0
     for _ in range(_MAX_ADDED_POLES):
@@ -191,7 +194,7 @@ class _Refinement:
         counts = [len(block) * (len(block) + 1) // 2 for block in blocks]
         self.owner = np.repeat(np.arange(len(blocks)), counts)
         self.i, self.j = np.concatenate(
-            [np.array(block)[np.array(np.triu_indices(len(block)))] for block in blocks], axis=1
+            [np.take(block, np.triu_indices(len(block))) for block in blocks], axis=1
         )
         start: list[NDArray] = []
         self.spans, self.grids, self.checks = [], [], []
@@ -251,20 +254,15 @@ class _Refinement:
         The weights are as in `even_weights`.
         """
         slope, _ = self.response_change(z)
-        rows = np.concatenate(
-            [
-                np.concatenate([slope.real, -slope.imag], axis=2),
-                PHASE_WEIGHT * np.concatenate([slope.imag, slope.real], axis=2),
-            ],
-            axis=1,
-        )
+        rows = real_matrix(slope)
+        rows[:, slope.shape[1] :] *= PHASE_WEIGHT
         memory = self.responses.radiation[:, self.i, self.j]
-        known = np.einsum("nij,nj->ni", rows, np.concatenate([memory.real, memory.imag], axis=1))
+        known = np.einsum("nij,nj->ni", rows, side_by_side(memory))
         weight = by_response / _RESPONSE_LIMIT
         rows = rows * weight[..., None]
         normal, right = normal_equations(
             [parts(self.at_responses[b], axis=1) for b in self.owner],
-            np.swapaxes(rows, 1, 2) @ rows,
+            rows.mT @ rows,
             np.einsum("nij,ni->nj", rows, known * weight),
         )
         each = by_pair * self.trust[self.known.nodes] / (self.peak * self.limit)
@@ -317,7 +315,7 @@ class _Refinement:
         """
         normal, right = np.zeros((len(self.start), len(self.start))), np.zeros(len(self.start))
         for p, span in enumerate(self.spans):
-            rows = np.concatenate(weights[..., [p]] * parts(self.at_data[self.owner[p]][where]))
+            rows = weighted_parts(self.at_data[self.owner[p]][where], weights[..., p])
             values = np.concatenate(weights[..., p] * parts(self.k[where, p]))
             normal[span, span], right[span] = rows.T @ rows, rows.T @ values
         return normal, right
@@ -389,18 +387,3 @@ def _exactly_passive(
             problem.check_also(k, minima)
         z, planes = _solve(*equations, problem.checks, planes)
     return fits, min(low for low, _ in found)
-
-
-def _no_responses() -> ResponseSensitivity:
-    """Return a sensitivity of one response that does not count."""
-    none = np.zeros((1, 1, 6), dtype=complex)
-    return ResponseSensitivity(
-        omega=np.ones(1),
-        gain=none,
-        motion=none,
-        inverse_size=none[..., 0],
-        compliance=np.zeros((1, 6, 6)) + 0j,
-        radiation=np.zeros((1, 6, 6)) + 0j,
-        data=np.zeros(1, dtype=bool),
-        natural=np.zeros(0),
-    )

@@ -316,13 +316,13 @@ def rotor_derivatives(
     _inside("tip speed ratio", ratio, rotor.tip_speed_ratio, 1.0, "")
     _inside("blade pitch", pitch, rotor.pitch, 180 / np.pi, " deg")
     force, r, u = rotor.pressure_area * wind_speed**2, rotor.radius, wind_speed
-    point, out = np.array([[ratio], [pitch]]), {}
+    out = {}
     for name, spline, scale in (
         ("thrust", rotor.thrust_spline, force),
         ("torque", rotor.torque_spline, force * r),
     ):
         c, by_ratio, by_pitch = (
-            float(spline.ev(point[0], point[1], dx, dy)[0]) for dx, dy in ((0, 0), (1, 0), (0, 1))
+            float(spline.ev(ratio, pitch, dx, dy)) for dx, dy in ((0, 0), (1, 0), (0, 1))
         )
         out[name] = scale * c
         out[f"{name}_wind"] = scale / u * (2 * c - ratio * by_ratio)

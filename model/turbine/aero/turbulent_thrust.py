@@ -109,10 +109,8 @@ def _thrust(rotor: RotorPerformance, speeds, rotor_speed: float, pitch: float) -
 
     Outside the table's tip speed ratios the coefficient keeps its edge values.
     """
-    table = rotor.tip_speed_ratio
-    at_pitch = CubicSpline(rotor.pitch, rotor.thrust, axis=1)(pitch)
-    ratio = np.clip(rotor_speed * rotor.radius / speeds, table[0], table[-1])
-    return rotor.pressure_area * speeds**2 * CubicSpline(table, at_pitch)(ratio)
+    ratio = np.clip(rotor_speed * rotor.radius / speeds, *rotor.tip_speed_ratio[[0, -1]])
+    return rotor.pressure_area * speeds**2 * rotor.thrust_spline.ev(ratio, pitch)
 
 
 def _pitch_of_thrust(

@@ -21,8 +21,9 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from model.conventions import freeze
+from model.conventions import freeze, unit_vector, wrapped
 from model.describe import brief_repr
+from model.frequencies import midpoints
 from model.turbine.aero.blade_element import BladeSections
 
 GONZALEZ, MINNEMA_PIERCE, HGM, HGM_VORTEX, OYE = MODELS = (2, 3, 4, 5, 6)  # AeroDyn's UA_Mod
@@ -117,7 +118,7 @@ def unsteady_slopes(
         stable poles, and zero at ω = 0 and for inactive sections.
     """
     speed = np.maximum(speed, _MIN_SPEED)
-    attack = _wrapped(np.asarray(attack, dtype=float))
+    attack = wrapped(np.asarray(attack, dtype=float))
     s = 1j * np.asarray(omega)[:, None] * blade.chord / (2 * speed)  # i times the reduced frequency
     slope = np.where(unsteady.active, unsteady.slope, 1.0)
     if unsteady.model in (GONZALEZ, MINNEMA_PIERCE):
@@ -130,15 +131,11 @@ def unsteady_slopes(
     response = (
         (effective - 1)[..., None] * by_angle
         + (separation - 1)[..., None] * by_separation
-        + added[..., None] * np.stack([np.cos(attack), np.sin(attack)], axis=-1)
+        + added[..., None] * unit_vector(attack)
     )
     below = (unsteady.cutout - np.abs(attack)) / np.maximum(unsteady.cutout_width, 1e-9)
     weight = unsteady.active * np.sin(np.pi / 2 * np.clip(below, 0, 1)) ** 2
     return weight[:, None] * response
-
-
-def _wrapped(angle: NDArray) -> NDArray:
-    return (angle + np.pi) % (2 * np.pi) - np.pi
 
 
 def _shed_wake(unsteady: UnsteadyAerofoils, s: NDArray) -> NDArray:
@@ -192,7 +189,7 @@ class _Sections:
 
     def polar(self, angle: NDArray) -> tuple[NDArray, NDArray]:
         """Cl and Cd - Cd0."""
-        grid, angle = self.blade.angle, _wrapped(angle)
+        grid, angle = self.blade.angle, wrapped(angle)
         lift, drag = (
             np.array([np.interp(a, grid, row) for a, row in zip(angle, table, strict=True)])
             for table in (self.blade.lift, self.blade.drag)
@@ -268,7 +265,7 @@ def _gains(sections: _Sections, attack: NDArray, amplitude: float) -> tuple[NDAr
     The first harmonic of a static relation is its slope averaged with the weight of a semicircle.
     """
     edges = np.linspace(-1, 1, _INTERVALS + 1)
-    centres = (edges[1:] + edges[:-1]) / 2
+    centres = midpoints(edges)
     weight = np.sqrt(1 - centres**2)
     weight /= weight.sum() * amplitude * (edges[1] - edges[0])
     low, middle, high = (attack[:, None] + amplitude * x for x in (edges[:-1], centres, edges[1:]))

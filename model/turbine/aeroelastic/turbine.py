@@ -18,7 +18,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model import fourier
-from model.conventions import PLATFORM_DOFS
+from model.conventions import PLATFORM_DOFS, even_angles
 from model.describe import brief_repr
 from model.dynamics.dofs import reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation, input_spectra
@@ -55,7 +55,7 @@ _SPEED, _PITCH, _TORQUE, _POWER, _THRUST = ROTOR_SIGNALS
 def rotor_azimuths(blades: int, azimuth: float | None) -> NDArray:
     """Return those of the blades of a locked rotor, or for None those of a revolution [rad]."""
     count = AZIMUTHS if azimuth is None else blades
-    return (azimuth or 0.0) + 2 * np.pi * np.arange(count) / count
+    return (azimuth or 0.0) + even_angles(count)
 
 
 @dataclass(frozen=True, eq=False)

@@ -23,12 +23,13 @@ import numpy as np
 import scipy
 from numpy.typing import NDArray
 
+from model.conventions import even_angles
 from model.dynamics.excitation import WIND_INPUTS
 from model.dynamics.motion import real_product
 from model.environment.rotor_wind import band_means
 from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
 from model.environment.wind_grid import WindGrid
-from model.frequencies import band_edges
+from model.frequencies import band_edges, midpoints
 from model.interpolation import interpolate
 from model.turbine.aeroelastic.aerodynamics import AerodynamicLoads
 
@@ -80,7 +81,7 @@ class TurbulentLoads:
         on_blades = loads.refined(on_blades) / len(position)
         pose = loads.state.pose
         rank = on_blades.shape[2]
-        azimuth = 2 * np.pi * np.arange(len(position)) / len(position)
+        azimuth = even_angles(len(position))
         plane = loads.air.wind.axes[:, 1:]
         at_blades, at_tower = (
             grid.weights((points - pose.apex[0]).reshape(-1, 3) @ plane)
@@ -112,7 +113,7 @@ class TurbulentLoads:
         if len(self.orders) > 1:
             # Each harmonic moves the spectrum up and down; the varying rotor speed widens it.
             cells = 0.1 * coherence_rate(self.wind, 0.0) * self.wind.mean_speed * _CELLS
-            centre = (cells[1:] + cells[:-1]) / 2
+            centre = midpoints(cells)
             width = np.diff(cells)
             edges = band_edges(omega)
             variance = np.moveaxis(self._densities(centre) * width, -1, 0)

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model.conventions import PLATFORM_DOFS, freeze
+from model.conventions import PLATFORM_DOFS, even_angles, freeze
 from model.environment.rotor_wind import RotorSensitivity
 from model.turbine.linearisation.state_space import Linearisation
 from model.turbine.linearisation.turbine import SecondOrder
@@ -139,9 +139,7 @@ def _node_forces(records, found: SecondOrder, blades: int) -> tuple[np.ndarray, 
     force = np.stack(
         [-np.einsum("ij,jbn->bni", found.mass, r.B[rates][:, columns]) for r in records]
     )
-    azimuth = (
-        np.array([r.azimuth for r in records])[:, None] + 2 * np.pi * np.arange(blades) / blades
-    )
+    azimuth = np.array([r.azimuth for r in records])[:, None] + even_angles(blades)
     return force, azimuth
 
 

@@ -23,6 +23,7 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import matrix_balance
 
+from model.conventions import even_angles
 from model.turbine.linearisation.state_space import RATE, Linearisation
 
 _BLADE_NUMBERS = (  # in order of precedence
@@ -72,7 +73,7 @@ def blade_matrices(azimuth: ArrayLike, blades: int) -> tuple[NDArray, NDArray, N
     tuple of three (..., n, n) arrays
         T₁, its first and its second derivative.
     """
-    psi = np.asarray(azimuth)[..., None] + 2 * np.pi * np.arange(blades) / blades
+    psi = np.asarray(azimuth)[..., None] + even_angles(blades)
     none = np.zeros_like(psi)
     columns: list[tuple[NDArray, ...]] = [(none + 1, none, none)]
     for k in range(1, (blades - 1) // 2 + 1):

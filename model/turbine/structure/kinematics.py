@@ -28,7 +28,15 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import PLATFORM_DOFS, about_axis, attitude, point_motion, rotation, skew
+from model.conventions import (
+    PLATFORM_DOFS,
+    about_axis,
+    attitude,
+    even_angles,
+    point_motion,
+    rotation,
+    skew,
+)
 from model.dynamics.dofs import reindex
 from model.frequencies import cached_by_grid
 from model.interpolation import interpolate
@@ -178,7 +186,7 @@ class Kinematics:
         The interpolation is trigonometric, at azimuths (t,) of blade 1 [rad].
         """
         blades, count = self.structure.rotor.blades, len(self.azimuth)
-        angle = azimuth[:, None] + 2 * np.pi * np.arange(blades) / blades - self.azimuth[0]
+        angle = azimuth[:, None] + even_angles(blades) - self.azimuth[0]
         return np.fft.irfft(np.exp(-1j * angle[..., None] * np.arange(count // 2 + 1)), count)
 
     def by_azimuth(self, values: NDArray) -> NDArray:
@@ -317,7 +325,7 @@ def upright_pose(
     platform motions and its rotations about the shaft are ignored.
     """
     count = max(structure.rotor.blades, 1)
-    azimuths = azimuth + 2 * np.pi * np.arange(count) / count
+    azimuths = azimuth + even_angles(count)
     centred = replace(structure, reference_point=np.zeros(3))
     coordinates = np.array([position.get(name, 0.0) for name in COORDINATES])
     coordinates[[*range(6), DRIVETRAIN, GENERATOR]] = 0.0

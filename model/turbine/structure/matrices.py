@@ -17,7 +17,14 @@ from dataclasses import replace
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import PLATFORM_DOFS, move_force, rigid_mass, rotation, turn_about_z
+from model.conventions import (
+    PLATFORM_DOFS,
+    even_angles,
+    move_force,
+    rigid_mass,
+    rotation,
+    turn_about_z,
+)
 from model.dynamics.dofs import platform_rotation, reindex
 from model.dynamics.rigid_body import RigidBody
 from model.turbine.structure.blade import BLADE_DOFS, BLADE_MODES
@@ -115,7 +122,7 @@ def elastodyn_mass(
         raise ValueError(f"ElastoDyn's input gives no mass for {unknown[0]}; {remedy}")
 
     # At one azimuth, multi-blade coordinates are only another basis for the modes of the blades.
-    azimuths = azimuth + 2 * np.pi * np.arange(count) / count
+    azimuths = azimuth + even_angles(count)
     to_blades = np.column_stack([np.ones(count), np.cos(azimuths), np.sin(azimuths)])
     basis = reindex(np.eye(PITCH), COORDINATES[:PITCH], dofs)
     basis[BLADES] = reindex(np.kron(np.eye(3), np.linalg.pinv(to_blades)), blades, dofs)

@@ -11,7 +11,7 @@ from numpy.typing import ArrayLike
 
 from fowtio.errors import ModelError
 from fowtio.export.fmu.description import MEASURED_WIND, SEAS, WIND_MEMORY, Description, FmuVariable
-from fowtio.export.fmu.runtime.rotor_arrays import grouped, rotor_arrays
+from fowtio.export.fmu.runtime.rotor_arrays import grouped, indices, rotor_arrays
 from fowtio.export.fmu.tables import (
     DRIFT_STEP,
     REPEAT_PERIOD,
@@ -135,7 +135,7 @@ def _sea(d: Description, sea: SeaTable) -> dict:
         "seed": names.index("Sea.Seed"),
         "heading": sea.heading,
         "omega": sea.omega,
-        "column": [d.columns.index(name) for name in (*sea.columns, "sea_elevation")],
+        "column": indices(d.columns, (*sea.columns, "sea_elevation")),
         "force": np.dstack([sea.force, np.ones(sea.force.shape[:2], dtype=complex)]),
         "drift": sea.drift + 0j,
         "drift_band": sea.drift_band,
@@ -147,7 +147,7 @@ def _sea(d: Description, sea: SeaTable) -> dict:
 def _noise(d: Description, table: NoiseTable) -> dict:
     """Single precision is that of the synthesis, and halves the size of the archive."""
     return {
-        "column": [d.columns.index(name) for name in table.columns],
+        "column": indices(d.columns, table.columns),
         "edges": table.edges,
         "factor": table.factor.astype(np.complex64),
         "scale": table.scale,
@@ -155,14 +155,14 @@ def _noise(d: Description, table: NoiseTable) -> dict:
 
 
 def _drag(d: Description, drag: DragTable) -> dict:
-    return vars(drag) | {"column": [d.columns.index(name) for name in WAVE_FORCES]}
+    return vars(drag) | {"column": indices(d.columns, WAVE_FORCES)}
 
 
 def _tension(d: Description, table: TensionTable) -> dict:
     return {
         "table": table.coefficients,
-        "row": [d.rows.index(name) for name in table.outputs],
-        "offset": [d.rows.index(name) for name in OFFSETS],
+        "row": indices(d.rows, table.outputs),
+        "offset": indices(d.rows, OFFSETS),
         "first": table.first,
         "step": table.step,
     }
@@ -170,7 +170,7 @@ def _tension(d: Description, table: TensionTable) -> dict:
 
 def _line_drag(d: Description, points: Sequence[LineDrag]) -> dict:
     return {
-        "row": [d.rows.index(name) for name in (*points[0].outputs, *points[0].rows)],
+        "row": indices(d.rows, (*points[0].outputs, *points[0].rows)),
         "growth": np.transpose([point.growth for point in points]),
         "inverse_amplitude": np.transpose([1 / point.amplitude for point in points]),
     }
@@ -179,7 +179,7 @@ def _line_drag(d: Description, points: Sequence[LineDrag]) -> dict:
 def _periodic(d: Description, table: PeriodicTable) -> dict:
     return {
         "order": table.orders,
-        "column": [d.columns.index(name) for name in table.columns],
+        "column": indices(d.columns, table.columns),
         "amplitude": table.amplitude + 0j,
         "speed": table.speed,
         "blade": [d.rows.index(name) for rows in table.blade for name in rows],

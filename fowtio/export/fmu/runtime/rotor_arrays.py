@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 import numpy as np
 
@@ -32,11 +32,16 @@ def grouped(group: str, arrays: Mapping) -> dict:
     return {f"{group}.{name}".removesuffix("."): values for name, values in arrays.items()}
 
 
+def indices(names: Sequence[str], wanted: Iterable[str]) -> list[int]:
+    """Positions of some names among the columns or rows of the system, which must have them."""
+    return list(map(names.index, wanted))
+
+
 def rotor_arrays(r: FmuRotor, columns: Sequence[str]) -> dict:
     """Return the arrays of a rotor that reads and writes some of the model's columns."""
     kept = ("radius", "pressure_area", "inertia", "gear_ratio", "torque_ratio", "efficiency")
     out = {f"rotor.{name}": getattr(r, name) for name in kept} | {
-        "rotor.column": [columns.index(name) for name in ROTOR_COLUMNS],
+        "rotor.column": indices(columns, ROTOR_COLUMNS),
         "rotor.sensed_column": columns.index(SENSED_BLEND) if SENSED_BLEND in columns else -1,
         "rotor.factors": r.factors.T,
         "rotor.speed": r.control_start[:, 0],
@@ -49,7 +54,7 @@ def rotor_arrays(r: FmuRotor, columns: Sequence[str]) -> dict:
         out |= grouped("control", _numbers(r.control) | _curves(r.control) | _filters(r.control))
         out |= grouped("control.known_torque", _table(r, r.known_torque))
         out |= {"control.start": r.control_start.T, "control.efficiency": r.efficiency}
-        out["control.command"] = [columns.index(name) for name in COMMANDS]
+        out["control.command"] = indices(columns, COMMANDS)
         out |= _kalman(r.control) | _feedback(r.control)
     return out
 

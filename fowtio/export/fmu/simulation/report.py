@@ -24,7 +24,7 @@ from fowtio.report.document import Document
 from fowtio.report.drawing import Drawing
 from fowtio.report.plot import save
 from fowtio.report.quantities import display_unit
-from fowtio.report.table import ROW, Table, table_of
+from fowtio.report.table import ROW, Table, columns
 
 SHOWN, PANELS = 600.0, 8  # s and outputs in the figure
 _FMI_UNITS = {"N.m": "N m", "m/s2": "m/s^2", "rad/s2": "rad/s²"}  # as written elsewhere
@@ -98,30 +98,29 @@ def _shown_unit(unit: str, name: str) -> tuple[str, float]:
 
 
 def _match_table(simulation: Simulation) -> Table:
-    cells = {
-        "Output": lambda m: m.name,
-        "Channel": lambda m: m.channel,
-        "Unit": lambda m: _shown_unit(m.unit, m.name)[0],
-        f"σ FMU [{ROW}]": lambda m: m.std * _shown_unit(m.unit, m.name)[1],
-        f"σ reference [{ROW}]": lambda m: m.std_reference * _shown_unit(m.unit, m.name)[1],
-        "Difference [%]": lambda m: 100 * m.std_error,
-        "Correlation [:.4f]": lambda m: m.correlation,
-    }
+    rows = []
+    for m in simulation.matches:
+        unit, factor = _shown_unit(m.unit, m.name)
+        stds = m.std * factor, m.std_reference * factor
+        rows.append((m.name, m.channel, unit, *stds, 100 * m.std_error, m.correlation))
+    heads = columns(
+        f"Output | Channel | Unit | σ FMU [{ROW}] | σ reference [{ROW}]",
+        "Difference [%] | Correlation [:.4f]",
+    )
     title = "FMU and reference, driven by the same waves"
     note = f"After the first {simulation.discard:g} s. The drag of the hull is linearised."
-    return table_of("comparison", title, simulation.matches, cells, note)
+    return Table(name="comparison", title=title, columns=heads, rows=tuple(rows), note=note)
 
 
 def _statistics_table(simulation: Simulation) -> Table:
-    mean, std = simulation.values.mean(axis=0), simulation.values.std(axis=0)
-    shown = list(map(_shown_unit, simulation.units, simulation.names))
-    cells = {
-        "Output": lambda k: simulation.names[k],
-        "Unit": lambda k: shown[k][0],
-        f"Mean [{ROW}]": lambda k: float(mean[k]) * shown[k][1],
-        f"σ [{ROW}]": lambda k: float(std[k]) * shown[k][1],
-    }
-    return table_of("statistics", "Mean and standard deviation", range(len(mean)), cells)
+    rows = []
+    means, stds = simulation.values.mean(axis=0), simulation.values.std(axis=0)
+    for name, unit, mean, std in zip(simulation.names, simulation.units, means, stds, strict=True):
+        shown, factor = _shown_unit(unit, name)
+        rows.append((name, shown, mean * factor, std * factor))
+    heads = columns(f"Output | Unit | Mean [{ROW}] | σ [{ROW}]")
+    title = "Mean and standard deviation"
+    return Table(name="statistics", title=title, columns=heads, rows=tuple(rows))
 
 
 def _comparison_csv(matches: Sequence[ChannelMatch]) -> str:

@@ -105,9 +105,9 @@ class Runner:
         """Whether a variable is not constant."""
         return self.variables[name].variability != "constant"
 
-    def constant(self, name: str, default: float = 0.0) -> float:
-        """Return the start value of a variable, or the default when there is none of that name."""
-        return float(self.variables[name].start) if name in self.variables else default
+    def constant(self, name: str) -> float:
+        """Return the start value of a variable, or 0 when there is none of that name."""
+        return float(self.variables[name].start) if name in self.variables else 0.0
 
     def run(
         self,
@@ -116,7 +116,6 @@ class Runner:
         inputs: Mapping[str, np.ndarray],
         outputs: Sequence[str],
         start: Mapping[str, float] | None = None,
-        start_time: float = 0.0,
         controller: BladedController | None = None,
     ) -> np.ndarray:
         """Simulate with a new instance.
@@ -131,8 +130,6 @@ class Runner:
             Names (c).
         start : mapping of str to float, optional
             Parameters.
-        start_time : float
-            [s]
         controller : BladedController, optional
             Gives blade pitch and generator torque at every step.
 
@@ -155,29 +152,21 @@ class Runner:
                     found=", ".join(list(self.variables)[:40]) + " ...",
                 )
         with self._instance() as instance:
-            ahead = INTERPOLATION in self.variables
-            if ahead:
-                start[INTERPOLATION] = 1
-            return self._march(
-                instance, steps, step, inputs, outputs, start, start_time, ahead, controller
-            )
+            return self._march(instance, steps, step, inputs, outputs, start, controller)
 
     def matrices(
         self, inputs: Sequence[str], outputs: Sequence[str]
     ) -> tuple[np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
         """Matrices A, B, C, D between inputs and outputs, from directional derivatives."""
-        states = [v.derivative for v in self.description.modelVariables if v.derivative is not None]
-        rates = [
-            v.valueReference for v in self.description.modelVariables if v.derivative is not None
-        ]
-        known = [v.valueReference for v in states] + [
-            self.variables[n].valueReference for n in inputs
-        ]
-        unknown = rates + [self.variables[n].valueReference for n in outputs]
+        rates = [v for v in self.description.modelVariables if v.derivative is not None]
+        known = [v.derivative for v in rates] + [self.variables[n] for n in inputs]
+        unknown = [v.valueReference for v in rates + [self.variables[n] for n in outputs]]
         with self._instance() as instance:
             instance.enterInitializationMode()
-            columns = [instance.getDirectionalDerivative(unknown, [k], [1.0]) for k in known]
-        whole, n = np.array(columns).T, len(states)
+            columns = [
+                instance.getDirectionalDerivative(unknown, [v.valueReference], [1.0]) for v in known
+            ]
+        whole, n = np.array(columns).T, len(rates)
         return whole[:n, :n], whole[:n, n:], whole[n:, :n], whole[n:, n:]
 
     @contextmanager
@@ -231,14 +220,16 @@ class Runner:
         instance.instantiate(callbacks=callbacks, loggingOn=True)
         return instance
 
-    def _march(self, instance, steps, step, inputs, outputs, start, start_time, ahead, control):
-        """Initialise an instance and step through time; ahead: inputs at the end of steps."""
+    def _march(self, instance, steps, step, inputs, outputs, start, control):
+        """Initialise an instance and step through time."""
+        if ahead := INTERPOLATION in self.variables:  # inputs are those at the end of steps
+            start[INTERPOLATION] = 1
         if self.version == "2.0":
-            instance.setupExperiment(startTime=start_time)
+            instance.setupExperiment(startTime=0.0)
             instance.enterInitializationMode()
             set_integer, set_real = instance.setInteger, instance.setReal
         else:
-            instance.enterInitializationMode(startTime=start_time)
+            instance.enterInitializationMode(startTime=0.0)
             set_integer, set_real = instance.setInt32, instance.setFloat64
         for name, value in start.items():
             self._set_parameter(name, value, set_integer, set_real)
@@ -260,9 +251,7 @@ class Runner:
                 demand[:] = control(k * step, step, dict(zip(names, signals, strict=True)))
                 command(demand)
             put(table[k + 1] if ahead else table[k])
-            instance.doStep(
-                currentCommunicationPoint=start_time + k * step, communicationStepSize=step
-            )
+            instance.doStep(currentCommunicationPoint=k * step, communicationStepSize=step)
             get(out[k + 1])
         instance.terminate()
         return out

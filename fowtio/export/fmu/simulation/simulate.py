@@ -296,7 +296,7 @@ def _wind(record: TimeSeries, notes: dict) -> tuple[str, np.ndarray] | None:
         hub = sum(reference_series(record, n)[1] * a for n, a in arms.items() if n in record.names)
         moved = fourier.filtered((hub + 0 * speed)[:count], 2j * np.pi * hertz)
         return ", ".join(ROTOR), relative + np.append(moved, moved[0])
-    name = next((n for n in HUB_WINDS if n in record.names), None)
+    name = _hub_wind(record)
     if name is None:
         return None
     gain = np.interp(hertz, notes.get("rotor_gain_hz", [0.0]), notes.get("rotor_gain", [1.0]))
@@ -305,12 +305,17 @@ def _wind(record: TimeSeries, notes: dict) -> tuple[str, np.ndarray] | None:
     return name, np.append(wind, wind[0])
 
 
+def _hub_wind(record: TimeSeries) -> str | None:
+    """Channel of the wind at the hub in a record; None without one."""
+    return next((n for n in HUB_WINDS if n in record.names), None)
+
+
 def _turbulence_intensity(record: TimeSeries) -> float:
     """Turbulence intensity of the wind at the hub in a record, 0 without one."""
-    name = next((n for n in HUB_WINDS if n in record.names), None)
-    if name is None or record.channel(name).mean() <= 0:
+    name = _hub_wind(record)
+    if name is None or (wind := record.channel(name)).mean() <= 0:
         return 0.0
-    return float(min(record.channel(name).std() / record.channel(name).mean(), 1.0))
+    return float(min(wind.std() / wind.mean(), 1.0))
 
 
 def _with_matches(

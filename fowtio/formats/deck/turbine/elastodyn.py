@@ -11,8 +11,8 @@ import numpy as np
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.deck.layouts import BLADE, ELASTODYN_MAIN, TOWER
 from fowtio.formats.format import Format
-from fowtio.formats.openfast.input import InputFile, InputTable, gives, read_input
-from fowtio.formats.text import find_file_or_beside, numbers
+from fowtio.formats.openfast.input import InputFile, InputTable, gives, plain_numbers, read_input
+from fowtio.formats.text import find_file_or_beside
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.rigid_body import RigidBody
@@ -20,8 +20,9 @@ from model.turbine.structure.blade import BLADE_DOFS, BLADE_MODES, Blade
 from model.turbine.structure.tower import TOWER_MODES, Tower
 from model.turbine.structure.turbine import Drivetrain, Rotor, TurbineStructure
 
-_PLATFORM_FLAGS = ("PtfmSgDOF", "PtfmSwDOF", "PtfmHvDOF", "PtfmRDOF", "PtfmPDOF", "PtfmYDOF")
+PLATFORM_FLAGS = ("PtfmSgDOF", "PtfmSwDOF", "PtfmHvDOF", "PtfmRDOF", "PtfmPDOF", "PtfmYDOF")
 _TOWER_FLAGS = ("TwFADOF1", "TwFADOF2", "TwSSDOF1", "TwSSDOF2")
+STRUCTURE_FLAGS = dict(zip(PLATFORM_DOFS + TOWER_MODES, PLATFORM_FLAGS + _TOWER_FLAGS, strict=True))
 ROTOR_FLAGS = {"nacelle_yaw": "YawDOF", "drivetrain": "DrTrDOF"} | dict(
     zip(BLADE_DOFS, np.repeat(["FlapDOF1", "FlapDOF2", "EdgeDOF"], 3).tolist(), strict=True)
 )
@@ -97,16 +98,16 @@ def read_elastodyn(
     notes = list(deck.notes)
     blades = deck.integer("NumBl")
     if not 1 <= blades <= 3:
-        raise FormatError(deck.path, deck.line("NumBl"), "1 to 3 blades", deck.text("NumBl"))
+        raise deck.error("NumBl", "1 to 3 blades")
     replaced: dict[Path, Problem] = {}
 
     def named(name: str) -> Path:
         text = deck.text(name)
-        beside = None if of_deck or not text else find_file_or_beside(deck.path.parent, text)
+        beside = None if of_deck else find_file_or_beside(deck.path.parent, text)
         if beside is None or deck.optional_file(name):
             return deck.file(name)
         note = f"{text} does not exist, so the file of that name beside this one is used"
-        replaced.setdefault(beside, Problem(note, deck.path, deck.line(name)))
+        replaced.setdefault(beside, deck.note(name, note))
         return beside
 
     tower = read_input(named("TwrFile"), TOWER)
@@ -116,7 +117,7 @@ def read_elastodyn(
         nacelle=_nacelle(deck),
         rotor=_rotor(deck, blade_files, bool(beams), notes),
         platform=_platform(deck),
-        accelerometer=np.array([deck.number(n) for n in ("NcIMUxn", "NcIMUyn", "NcIMUzn")]),
+        accelerometer=deck.vector("NcIMUxn", "NcIMUyn", "NcIMUzn"),
         gravity=gravity,
         reference_point=np.array([deck.number(f"PtfmRef{c}t", 0.0) for c in "xyz"]),
         blade=_blade(deck, named, bool(beams), notes),
@@ -128,14 +129,13 @@ def read_elastodyn(
             damping=deck.number("DTTorDmp", 0.0),
         ),
     )
-    flags = zip(PLATFORM_DOFS + TOWER_MODES, _PLATFORM_FLAGS + _TOWER_FLAGS, strict=True)
-    dofs = tuple(dof for dof, flag in flags if deck.flag(flag))
+    dofs = tuple(dof for dof, flag in STRUCTURE_FLAGS.items() if deck.flag(flag))
     initial = [0.0 if d in dofs else deck.number(f"Ptfm{d.title()}", 0.0) for d in PLATFORM_DOFS]
-    if locked := [flag for flag in _PLATFORM_FLAGS if not deck.flag(flag)]:
+    if locked := [flag for flag in PLATFORM_FLAGS if not deck.flag(flag)]:
         text = (
             f"{', '.join(locked)} off: these motions are locked unless a study lists them in DOFs"
         )
-        notes.append(Problem(text, deck.path, deck.line(locked[0])))
+        notes.append(deck.note(locked[0], text))
     return ElastoDyn(
         path=deck.path,
         structure=structure,
@@ -164,7 +164,7 @@ def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
     _check_stations(table, "HtFract", distinct=True)
     if not deck.number("TowerBsHt") < deck.number("TowerHt"):
         expected = f"TowerHt above TowerBsHt ({deck.number('TowerBsHt'):g})"
-        raise FormatError(deck.path, deck.line("TowerHt"), expected, deck.text("TowerHt"))
+        raise deck.error("TowerHt", expected)
     groups = ("TwFAM1Sh", "TwFAM2Sh", "TwSSM1Sh", "TwSSM2Sh")
     return Tower(
         base_height=deck.number("TowerBsHt"),
@@ -187,44 +187,36 @@ def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
 def _mode_shape(file: InputFile, group: str, notes: list[Problem]) -> np.ndarray:
     """Return the coefficients of a mode shape, whose sum is 1 within OpenFAST's tolerance."""
     shape = np.array([file.number(f"{group}({k})") for k in range(2, 7)])
-    line, total = file.line(f"{group}(2)"), shape.sum()
+    first, total = f"{group}(2)", shape.sum()
     if abs(total - 1) > _SHAPE_SUM:
-        expected = f"coefficients of {group} that sum to 1"
-        raise FormatError(file.path, line, expected, f"{total:g}")
+        raise file.error(first, f"coefficients of {group} that sum to 1", f"{total:g}")
     if abs(total - 1) > 5e-4:
-        notes.append(Problem(f"{group} sums to {total:.6g}, not 1", file.path, line))
+        notes.append(file.note(first, f"{group} sums to {total:.6g}, not 1"))
     return shape
 
 
 def _node_count(deck: InputFile, name: str) -> int:
     if not 1 <= deck.integer(name) <= 10_000:
-        raise FormatError(deck.path, deck.line(name), "1 to 10000 nodes", deck.text(name))
+        raise deck.error(name, "1 to 10000 nodes")
     return deck.integer(name)
 
 
 def _check_stations(table: InputTable, name: str, *, distinct: bool = False) -> None:
     """Raise FormatError unless the stations of distributed properties go from 0 to 1."""
-    values, lines = table.numbers(name), table.numbers_of_lines
+    values = table.numbers(name)
     if len(values) < 2:
-        line = lines[0] if lines else None
-        expected = f"two rows or more in the table of {name}"
-        raise FormatError(table.path, line, expected, str(len(values)))
+        raise table.error(0, f"two rows or more in the table of {name}", str(len(values)))
     if abs(values[0]) > 1e-6 or abs(values[-1] - 1) > 1e-6:
-        found = f"{values[0]:g} to {values[-1]:g}"
-        raise FormatError(table.path, lines[0], f"{name} from 0 to 1", found)
+        raise table.error(0, f"{name} from 0 to 1", f"{values[0]:g} to {values[-1]:g}")
     steps = np.diff(values)
-    falling = np.flatnonzero(steps <= 0 if distinct else steps < 0)
-    if len(falling):
-        k = int(falling[0]) + 1
-        raise FormatError(table.path, lines[k], f"ascending {name}", f"{values[k]:g}")
+    for k in (np.flatnonzero(steps <= 0 if distinct else steps < 0) + 1).tolist():
+        raise table.error(k, f"ascending {name}", f"{values[k]:g}")
 
 
 def _positive(table: InputTable, name: str) -> np.ndarray:
     values = table.numbers(name)
-    wrong = np.flatnonzero(values <= 0)
-    if len(wrong):
-        line, found = table.numbers_of_lines[wrong[0]], f"{values[wrong[0]]:g}"
-        raise FormatError(table.path, line, f"{name} above zero", found)
+    for k in np.flatnonzero(values <= 0).tolist():
+        raise table.error(k, f"{name} above zero", f"{values[k]:g}")
     return values
 
 
@@ -234,12 +226,12 @@ def _nacelle(deck: InputFile) -> RigidBody:
     The file's yaw inertia is about the yaw axis.
     """
     mass, bearing = deck.number("NacMass"), deck.number("YawBrMass")
-    centre = np.array([deck.number(n) for n in ("NacCMxn", "NacCMyn", "NacCMzn")])
+    centre = deck.vector("NacCMxn", "NacCMyn", "NacCMzn")
     minimum = mass * (centre[0] ** 2 + centre[1] ** 2)
     yaw = deck.number("NacYIner") - minimum
     if yaw < 0:
         expected = f"at least {minimum:.4g} (mass times offset squared)"
-        raise FormatError(deck.path, deck.line("NacYIner"), expected, deck.text("NacYIner"))
+        raise deck.error("NacYIner", expected)
     total = mass + bearing
     joint = mass * centre / total if total > 0 else centre
     spread = mass * np.outer(centre - joint, centre - joint) + bearing * np.outer(joint, joint)
@@ -254,7 +246,7 @@ def _rotor(
     hub_radius, tip_radius = deck.number("HubRad"), deck.number("TipRad")
     if not 0 <= hub_radius < tip_radius:
         expected = f"TipRad above HubRad ({hub_radius:g})"
-        raise FormatError(deck.path, deck.line("TipRad"), expected, deck.text("TipRad"))
+        raise deck.error("TipRad", expected)
     x = _blade_nodes(deck)
     step = (tip_radius - hub_radius) / len(x)
     read = _beam_mass if beams else blade_mass
@@ -304,8 +296,7 @@ def _blade(
         needed = three and not beams and deck.flag(switch, False)
         try:
             blade = read_input(named("BldFile(1)"), BLADE)
-            table = blade.table(header="BlFract", rows=blade.integer("NBlInpSt"))
-            _check_stations(table, "BlFract")
+            table = _blade_table(blade)
             station = table.numbers("BlFract")
             twist = np.interp(x, station, np.radians(table.numbers("StrcTwst")))
             found[mode] = (
@@ -339,12 +330,18 @@ def _blade(
     )
 
 
+def _blade_table(blade: InputFile) -> InputTable:
+    """Return the distributed properties of a blade, with their stations checked."""
+    table = blade.table(header="BlFract", rows=blade.integer("NBlInpSt"))
+    _check_stations(table, "BlFract")
+    return table
+
+
 def blade_mass(path: Path, x: np.ndarray, notes: list[Problem]) -> np.ndarray:
     """Return the mass per length [kg/m] of ElastoDyn's blade at fractions x of its length."""
     blade = read_input(path, BLADE)
     notes.extend(blade.notes)
-    table = blade.table(header="BlFract", rows=blade.integer("NBlInpSt"))
-    _check_stations(table, "BlFract")
+    table = _blade_table(blade)
     density = table.numbers("BMassDen") * blade.number("AdjBlMs")
     return np.interp(x, table.numbers("BlFract"), density)
 
@@ -355,31 +352,21 @@ def _beam_mass(path: Path, x: np.ndarray, notes: list[Problem]) -> np.ndarray:
     Each station has a line with its fraction, a stiffness matrix and a mass matrix of six rows.
     """
     blade = read_input(read_input(path).file("BldFile"))
-    rows = [(i, _plain(line)) for i, line in enumerate(blade.lines, start=1)]
-    rows = [(i, row) for i, row in rows if len(row) in (1, 6)]
-    starts = [k for k, (_, row) in enumerate(rows) if len(row) == 1 and k + 12 < len(rows)]
+    rows = [row for row in map(plain_numbers, blade.lines) if len(row) in (1, 6)]
+    starts = [k for k, row in enumerate(rows) if len(row) == 1 and k + 12 < len(rows)]
     count = blade.integer("station_total")
-    if len(starts) != count or any(len(rows[k + 7][1]) != 6 for k in starts):
-        line = blade.line("station_total")
+    if len(starts) != count or any(len(rows[k + 7]) != 6 for k in starts):
         expected = f"{count} stations with two matrices of 6 rows each"
-        raise FormatError(blade.path, line, expected, f"{len(starts)}")
-    return np.interp(x, [rows[k][1][0] for k in starts], [rows[k + 7][1][0] for k in starts])
-
-
-def _plain(line: str) -> list[float]:
-    """Return the numbers of a line that has nothing else, else none."""
-    try:
-        return numbers(line)
-    except ValueError:
-        return []
+        raise blade.error("station_total", expected, str(len(starts)))
+    return np.interp(x, [rows[k][0] for k in starts], [rows[k + 7][0] for k in starts])
 
 
 def _platform(deck: InputFile) -> RigidBody:
-    inertia = np.diag([deck.number(n) for n in ("PtfmRIner", "PtfmPIner", "PtfmYIner")])
+    inertia = np.diag(deck.vector("PtfmRIner", "PtfmPIner", "PtfmYIner"))
     for name, (i, j) in {"PtfmXYIner": (0, 1), "PtfmYZIner": (1, 2), "PtfmXZIner": (0, 2)}.items():
         inertia[i, j] = inertia[j, i] = deck.number(name, 0.0)
-    centre = [deck.number(n) for n in ("PtfmCMxt", "PtfmCMyt", "PtfmCMzt")]
-    return RigidBody(mass=deck.number("PtfmMass"), centre=np.array(centre), inertia=inertia)
+    centre = deck.vector("PtfmCMxt", "PtfmCMyt", "PtfmCMzt")
+    return RigidBody(mass=deck.number("PtfmMass"), centre=centre, inertia=inertia)
 
 
 def _describe(deck: ElastoDyn) -> list[tuple[str, str]]:

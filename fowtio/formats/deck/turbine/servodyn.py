@@ -16,7 +16,7 @@ from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
 from fowtio.formats.text import find_file, read_bytes
 from model.conventions import freeze
 
-_PARTS = {"S": "platform", "T": "tower", "N": "nacelle", "B": "blade"}
+CONTROL_PARTS = {"S": "platform", "T": "tower", "N": "nacelle", "B": "blade"}
 _OLD_PARTS = {"N": "nacelle", "T": "tower"}  # CompNTMD and CompTTMD, up to OpenFAST 2.5
 _INDEPENDENT, _OMNI_XY, _OMNI_XYZ, _LIQUID = 1, 2, 3, 5  # StC_DOF_MODE of OpenFAST 5
 
@@ -136,8 +136,7 @@ def read_servodyn(path: str | Path) -> ServoDyn:
     deck = read_input(path, SERVO)
     modes = [deck.integer(name, 0) for name in ("PCMode", "VSContrl")]
     controller = "none" if not any(modes) else "Bladed-style library" if 5 in modes else "built-in"
-    library = deck.text("DLL_InFile", "")
-    controller_input = find_file(deck.path.parent, library) if library else None
+    controller_input = deck.optional_file("DLL_InFile")
     discon, notes = None, []
     try:
         discon = _discon(controller_input, deck) if 5 in modes else None
@@ -179,12 +178,12 @@ def _variable_speed(deck: InputFile) -> VariableSpeed:
 def control_files(deck: InputFile) -> list[tuple[Path, str]]:
     """Return the files of structural control and the parts they belong to."""
     files = []
-    for letter, part in _PARTS.items():
+    for letter, part in CONTROL_PARTS.items():
         count = deck.integer(f"Num{letter}StC", 0)
         names = deck.values(f"{letter}StCfiles")[:count] if count else []
         if len(names) < count:
-            line, found = deck.line(f"{letter}StCfiles"), f"{len(names)}"
-            raise FormatError(deck.path, line, f"{count} files of structural control", found)
+            expected = f"{count} files of structural control"
+            raise deck.error(f"{letter}StCfiles", expected, str(len(names)))
         files += [(_existing(deck, f"{letter}StCfiles", name), part) for name in names]
     for letter, part in _OLD_PARTS.items():
         if deck.flag(f"Comp{letter}TMD", False):
@@ -195,7 +194,7 @@ def control_files(deck: InputFile) -> list[tuple[Path, str]]:
 def _existing(deck: InputFile, name: str, text: str) -> Path:
     path = find_file(deck.path.parent, unquote(text))
     if path is None:
-        raise FormatError(deck.path, deck.line(name), f"an existing file for {name}", unquote(text))
+        raise deck.error(name, f"an existing file for {name}", unquote(text))
     return path
 
 
@@ -226,7 +225,8 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
     mode = dof_mode(deck)
     axes = [k for k, c in enumerate("XYZ") if deck.flag(f"{prefix}_{c}_DOF", False)]
     if mode == _INDEPENDENT:
-        total, free = sum(value(f"{c}_M") for c in "XYZ"), [value(f"{c}_M") for c in "XYZ"]
+        free = [value(f"{c}_M") for c in "XYZ"]
+        total = sum(free)
     elif mode in (_OMNI_XY, _OMNI_XYZ):
         axes, total = [0, 1, 2], value("Omni_M") or value("XY_M") or value("X_M")
         free = [total, total, total if mode == _OMNI_XYZ else 0.0]

@@ -1,0 +1,10 @@
+"""Sizes with which the coefficients of the platform's motions are compared."""
+
+from __future__ import annotations
+
+from numpy.typing import NDArray
+
+
+def largest_of_kind(sizes: NDArray) -> NDArray:
+    """Return for each motion (6,) the largest size of the three translations or rotations."""
+    return sizes.reshape(-1, 3).max(axis=1).repeat(3)
