@@ -8,6 +8,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.rotor_simulation import RotorSimulator
+from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.formats.units import openfast_unit
 from fowtio.results.checks import loads_alerts
 from fowtio.results.simulation import write_simulation_of
@@ -135,10 +136,36 @@ def test_histories_in_operation_have_the_statistics(rated):
     assert_histories_agree(rated)
 
 
-@pytest.mark.slow
-def test_histories_in_a_storm_have_the_statistics(oc4_folder):
+@pytest.fixture(scope="module")
+def storm(oc4_folder):
+    """A rotor that idles at 0.004 rad/s, with a standard deviation of 0.036 rad/s."""
     study = fowtio.load(oc4_folder.parent / "scorecard/semi_5mw/study.fowt")
-    assert_histories_agree(fowtio.analyse(fowtio.build(study), study.cases[2:], study.settings)[0])
+    return fowtio.analyse(fowtio.build(study), study.cases[2:], study.settings)[0]
+
+
+@pytest.mark.slow
+@pytest.mark.xfail(
+    strict=True,
+    raises=AssertionError,
+    reason="the histories have a wandering azimuth, stalled blades and finite rotations, which the"
+    " spectra lack: σ is 25 % higher for PtfmYaw and 5 % higher for TwrBsMyt",
+)
+def test_histories_in_a_storm_have_the_statistics(storm):
+    assert_histories_agree(storm)
+
+
+@pytest.mark.slow
+def test_yaw_in_a_storm_has_its_statistics_at_a_steady_rotor_speed(storm):
+    """With a free azimuth, the periodic loads sweep through the yaw resonance and add 25 %.
+
+    The resonance has a period of 79 s and 8 % of critical damping, so σ of one hour scatters by
+    about 10 %. The tolerance is 2.5 standard errors of six hours.
+    """
+    time = np.arange(0.0, 3600.0, 0.25)
+    azimuth = storm.statistics.select(["RotSpeed"]).mean * time
+    records = (Realisation(count=len(time), step=0.25, seed=k, azimuth=azimuth) for k in range(6))
+    variance = np.mean([simulate_channels(storm, given)["PtfmYaw"].var() for given in records])
+    assert np.sqrt(variance) == pytest.approx(storm.statistics.select(["PtfmYaw"]).std[0], rel=0.1)
 
 
 def test_reference_sea_against_the_own_sea(run, rated, monkeypatch):

@@ -14,7 +14,7 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
-from fowtio.atomic import write_file
+from fowtio.atomic import atomic_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines, span
 from fowtio.formats.metocean.columns import (
@@ -537,8 +537,9 @@ def write_metocean(record: Metocean, path: str | Path) -> Path:
     for name in table.columns.intersection(HEADINGS):
         table[name] = (90.0 - np.degrees(table[name]) - 180.0) % 360.0
     table.index = np.datetime_as_string(record.time, unit="s", timezone="UTC")
-    text = table.rename(columns=_TITLES).to_csv(index_label="time (UTC)", lineterminator="\n")
-    return write_file(path, text)
+    with atomic_file(path) as temporary:
+        table.rename(columns=_TITLES).to_csv(temporary, index_label="time (UTC)")
+    return Path(path)
 
 
 def _recognises(path, head: bytes) -> bool:

@@ -65,5 +65,6 @@ def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         yield (
             f"The torque of the idling rotor changes sign with the azimuth ({point.label.lower()}),"
             " so the rotor can come to rest at one azimuth. The results are averaged over all "
-            "azimuths; the mean loads and the fatigue of a single blade differ at rest."
+            "azimuths; the mean loads and the fatigue of a single blade differ at rest, and the "
+            "platform yaw can be larger."
         )
