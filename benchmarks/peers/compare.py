@@ -83,9 +83,7 @@ def openfast(model: OperatingPoints) -> tuple[Estimate, float]:
         name: getattr(estimate, name)[..., at]
         for name in ("output_spectrum", "cross_spectrum", "std", "scatter", "mean")
     }
-    chosen |= {name: getattr(estimate, name)[:, at] for name in ("std_each", "mean_each")}
-    same = ("frequency", "input_spectrum", "averages", "segment")
-    return Estimate(**chosen, **{n: getattr(estimate, n) for n in same}), found.step
+    return replace(estimate, **chosen), found.step
 
 
 def openfast_row(estimate: Estimate) -> tuple:
