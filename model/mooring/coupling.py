@@ -16,7 +16,7 @@ from model.mooring.line_model import LegShapes, leg_matrices, leg_shapes, rope_s
 from model.mooring.mesh import Mesh, leg_meshes, node_properties
 from model.mooring.network import MooringSystem
 from model.mooring.spans import solve_spans
-from model.mooring.system import MooringState, vessel_points
+from model.mooring.system import MooringState, vessel_motion
 
 # Frequencies that lines are solved at, over sqrt(g / h). In a depth h of 200 m they are 0.08 rad/s
 # apart up to 0.9 rad/s, then 9 % up to 14 rad/s.
@@ -198,7 +198,7 @@ def lines_and_shapes(
 def _fairlead_rates(system: MooringSystem, offset: np.ndarray) -> np.ndarray:
     """Return displacement and rotation (points, 2, 3, p) of the points per platform motion."""
     out, vessel = np.zeros((len(system.point_names), 2, 3, system.motions)), system.points["vessel"]
-    out[vessel, 0] = vessel_points(system, offset)[1]
+    out[vessel, 0] = vessel_motion(system, offset)
     for k, turning in enumerate(attitude_rate(offset.reshape(-1, 6)[:, 3:])):
         out[vessel[system.point_floater[vessel] == k], 1, :, 6 * k + 3 : 6 * k + 6] = turning
     out[vessel, 1] = system.vessel_axes @ out[vessel, 1]

@@ -353,8 +353,8 @@ def _mesh(system, state, spans, lines, points, nodes) -> Mesh:
     normal = (spans.basis[..., 1] - slope[:, None] * spans.basis[..., 0]) / np.hypot(1, slope)[
         :, None
     ]
-    above = spans.origin[line, 2] - np.maximum(spans.floor[line, 0], -1e30)
-    gap = ((position - spans.origin[line]) * normal[line]).sum(axis=1) + above * normal[line, 2]
+    above = spans.ends[line, 0, 2] - np.maximum(spans.floor[line, 0], -1e30)
+    gap = ((position - spans.ends[line, 0]) * normal[line]).sum(axis=1) + above * normal[line, 2]
     resting = (stop > start) & (part > start - 1e-9) & (part < stop + 1e-9)
     weight, of_element = np.abs(system.weight_per_length) * system.length, line[first]
     mesh = Mesh(

@@ -30,7 +30,13 @@ from model.dynamics.force import (
 from model.dynamics.motion import Motion
 from model.dynamics.periodic_record import PeriodicRecord
 from model.mooring.network import PER_LINE
-from model.mooring.system import MooringState, MooringSystem, mooring_state, tension_names
+from model.mooring.system import (
+    MooringLoads,
+    MooringSystem,
+    mooring_loads,
+    mooring_state,
+    tension_names,
+)
 
 MAX_TRANSLATION = 0.05  # Newton step over the water depth
 MAX_ROTATION = 0.2  # Newton step [rad]
@@ -178,7 +184,7 @@ class QuasiStaticMooring(Force):
         directions = (spread / std[..., None])[:, lines].swapaxes(0, 1)
         offsets = restoring.mean + np.multiply.outer(LEVELS, directions)
         values = np.zeros((len(LEVELS), *std.shape))
-        tension = mooring_state(self.system, offsets).anchor_tension
+        tension = mooring_loads(self.system, offsets).anchor_tension
         values[..., lines] = np.einsum("nkbk->nbk", tension[..., lines])
         values *= values[np.abs(LEVELS) <= 3].any(axis=0)  # rarer loads are not resolved
         mean = np.tensordot(_PROBABILITY, values, 1)
@@ -194,7 +200,7 @@ class QuasiStaticMooring(Force):
 
 
 class _Catenaries(NonlinearForce):
-    state: MooringState | None = None  # of the last motion, from which the next search starts
+    state: MooringLoads | None = None  # of the last motion, from which the next search starts
 
     def __init__(
         self,
@@ -215,8 +221,7 @@ class _Catenaries(NonlinearForce):
     def residual(self, motion: np.ndarray) -> np.ndarray:
         linear, moved = self.restoring, self.record.series(motion, _CATENARY_STEP)
         position = self.position + moved
-        start = self.state.point_position if self.state else None
-        self.state = state = mooring_state(self.system, position, start, self.state)
+        self.state = state = mooring_loads(self.system, position, self.state)
         force = state.force - self.steady + moved @ linear.stiffness.T
         tension = np.hstack([state.fairlead_tension, state.anchor_tension])
         tension -= linear.tension + (position - linear.mean) @ linear.gradient.T

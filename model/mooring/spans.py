@@ -33,8 +33,10 @@ class Spans:
     ----------
     lines : LineState
         In still water. It does not hold for lines that are `sloping`.
-    origin : (..., l, 3) array
-        Position of end a [m].
+    ends : (..., l, 2, 3) array
+        Positions of ends a and b [m].
+    resting : (..., l, 2) bool array
+        Which of them lie on the seabed.
     basis : (..., l, 3, 3) array
         Its columns are the horizontal direction from end a to end b, up, and the normal.
     span : tuple of (..., l) array
@@ -43,8 +45,6 @@ class Spans:
         Unstretched length [m], EA [N] and friction coefficient of the catenaries.
     force : (..., l, 2, 3) array
         On the points at ends a and b [N].
-    gradient : (..., l, 6, 6) array
-        d(force) / d(positions of both ends) [N/m].
     floor : (..., l, 2) array
         Height of the seabed under both ends [m].
     contact : Contact, optional
@@ -52,14 +52,14 @@ class Spans:
     """
 
     lines: LineState
-    origin: NDArray
+    ends: NDArray
+    resting: NDArray
     basis: NDArray
     span: tuple[NDArray, NDArray]
     length: NDArray
     stiffness: NDArray
     friction: NDArray
     force: NDArray
-    gradient: NDArray
     floor: NDArray
     contact: Contact | None = None
 
@@ -98,7 +98,7 @@ class Spans:
         """Return positions (..., l, n, 3) [m] and tension [N] at parts (..., n) of the length."""
         x, z, tension = self.plane_profile(part)
         along, up = self.basis[..., None, :, 0], self.basis[..., None, :, 1]
-        return self.origin[..., None, :] + x[..., None] * along + z[..., None] * up, tension
+        return self.ends[..., :1, :] + x[..., None] * along + z[..., None] * up, tension
 
 
 def solve_spans(
@@ -109,17 +109,21 @@ def solve_spans(
     anchored = ~np.isin(system.ends, system.points["connect"])
     height = ends[..., 2] - _seabed(system, ends)
     resting = height <= anchored * SEABED_TOLERANCE * system.length_scale
+    return _solve(system, ends, resting, start)
+
+
+def span_gradient(system: MooringSystem, spans: Spans) -> NDArray:
+    """Return d(forces on both ends) / d(their positions) (..., l, 6, 6) [N/m]."""
     if system.bathymetry is None and system.flow is None:
-        return _solve(system, ends, resting, start)
+        return _gradient(spans.lines, spans.basis, spans.span[1])
     # The gradient of the catenary omits slope and current, so differences replace it.
+    ends = spans.ends
     step = np.broadcast_to(_DIFFERENCE * system.length, ends.shape[:-2])[..., None, None]
     units = np.eye(6).reshape(6, *[1] * (ends.ndim - 2), 2, 3)
-    spans = _solve(system, ends, resting, start)
-    moved = _solve(
-        system, ends + step * np.concatenate([units, -units]), resting, spans.lines
-    ).force
+    moved_ends = ends + step * np.concatenate([units, -units])
+    moved = _solve(system, moved_ends, spans.resting, spans.lines).force
     gradient = np.moveaxis((moved[:6] - moved[6:]) / (2 * step), 0, -1)
-    return replace(spans, gradient=gradient.reshape(spans.gradient.shape))
+    return gradient.reshape(*gradient.shape[:-3], 6, 6)
 
 
 def cylinder_drag(velocity: NDArray, axis: NDArray, normal: NDArray, axial: NDArray) -> NDArray:
@@ -195,14 +199,14 @@ def _catenaries(system, ends, resting, strain, stiffness, start) -> Spans:
     pull = [[lines.anchor_horizontal, lines.horizontal], [lines.anchor_vertical, lines.vertical]]
     spans = Spans(
         lines=lines,
-        origin=ends[..., 0, :],
+        ends=ends,
+        resting=resting,
         basis=basis,
         span=(x, z),
         length=length,
         stiffness=stiffness,
         friction=friction,
         force=_end_forces(np.array(pull), basis),
-        gradient=_gradient(lines, basis, z),
         floor=floor,
     )
     return spans if system.bathymetry is None else _on_slope(spans, height)

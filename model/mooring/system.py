@@ -29,7 +29,7 @@ from model.mooring.catenary import EndForces
 from model.mooring.network import LineDynamics as LineDynamics
 from model.mooring.network import MooringSystem, named_points, refuse_lines
 from model.mooring.network import usual_dynamics as usual_dynamics
-from model.mooring.spans import Spans, cylinder_drag, solve_spans
+from model.mooring.spans import Spans, cylinder_drag, solve_spans, span_gradient
 
 _MAX_POINT_STEPS = 400
 _CURVE_POINTS = 61
@@ -37,8 +37,8 @@ _MAX_TURN = 0.5  # of a body in one step [rad]
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class MooringState:
-    """A mooring system at offsets of the platform.
+class MooringLoads:
+    """Forces and tensions of a mooring system at offsets of the platform.
 
     "Anchor" is end a of a line and "fairlead" its end b, whatever they are attached to.
 
@@ -48,8 +48,6 @@ class MooringState:
         [m, rad]
     force : (..., 6 m) array
         On each floater about its displaced reference point [N, N m].
-    stiffness : (..., 6 m, 6 m) array
-        -d(force) / d(offset).
     fairlead_tension, anchor_tension : (..., l) array
         [N]
     fairlead_horizontal, anchor_horizontal : (..., l) array
@@ -60,15 +58,12 @@ class MooringState:
         Vertical part, up on the anchor (uplift) [N].
     grounded_length : (..., l) array
         [m]
-    tension_gradient, anchor_tension_gradient : (..., l, 6 m) array
-        d(tension) / d(offset) [N/m, N/rad].
     point_position : (..., p, 3) array
         [m]
     """
 
     offset: NDArray
     force: NDArray
-    stiffness: NDArray
     fairlead_tension: NDArray
     anchor_tension: NDArray
     fairlead_horizontal: NDArray
@@ -76,8 +71,6 @@ class MooringState:
     anchor_horizontal: NDArray
     anchor_vertical: NDArray
     grounded_length: NDArray
-    tension_gradient: NDArray
-    anchor_tension_gradient: NDArray
     point_position: NDArray
 
     __repr__ = brief_repr
@@ -92,6 +85,23 @@ class MooringState:
         return np.arctan2(self.anchor_vertical, self.anchor_horizontal)
 
 
+@dataclass(frozen=True, eq=False, kw_only=True, repr=False)
+class MooringState(MooringLoads):
+    """The `MooringLoads` with their derivatives.
+
+    Attributes
+    ----------
+    stiffness : (..., 6 m, 6 m) array
+        -d(force) / d(offset).
+    tension_gradient, anchor_tension_gradient : (..., l, 6 m) array
+        d(tension) / d(offset) [N/m, N/rad].
+    """
+
+    stiffness: NDArray
+    tension_gradient: NDArray
+    anchor_tension_gradient: NDArray
+
+
 def tension_names(count: int, numbers: Iterable[int] = ()) -> tuple[str, ...]:
     """Return T[k] for all fairleads, then T_a[k] for all anchors; by default k counts from 1."""
     numbers = list(numbers) or range(1, count + 1)
@@ -102,7 +112,7 @@ def mooring_state(
     system: MooringSystem,
     offset: ArrayLike,
     start: ArrayLike | None = None,
-    near: MooringState | None = None,
+    near: MooringLoads | None = None,
 ) -> MooringState:
     """Return forces, tensions, stiffness and tension gradients of a mooring system.
 
@@ -116,7 +126,7 @@ def mooring_state(
     start : (..., p, 3) array, optional
         Point positions to start the search for the equilibrium of connect points from, for example
         those of a state nearby.
-    near : MooringState, optional
+    near : MooringLoads, optional
         At an offset nearby; the search for the shapes of the lines starts from it.
 
     Returns
@@ -134,6 +144,18 @@ def mooring_state(
     J. M. Jonkman, Dynamics modeling and loads analysis of an offshore floating wind turbine,
     NREL/TP-500-41958, 2007, section 2.7 (single lines).
     """
+    return _with_derivatives(system, *_solve_network(system, offset, start, near))
+
+
+def mooring_loads(
+    system: MooringSystem, offset: ArrayLike, near: MooringLoads | None = None
+) -> MooringLoads:
+    """Return `mooring_state` without the derivatives, which take most of its time."""
+    return _solve_network(system, offset, near.point_position if near else None, near)[0]
+
+
+def _solve_network(system, offset, start, near):
+    """Return the `MooringLoads`, the vessel arms, the `Spans` and the normals of the seabed."""
     offset = np.asarray(offset, dtype=float)
     if offset.shape[-1:] != (system.motions,):
         raise ValueError(
@@ -141,7 +163,7 @@ def mooring_state(
             "and a rotation vector"
         )
     batch = np.broadcast_shapes(offset.shape[:-1], system.designs)
-    arm, motion = vessel_points(system, offset)
+    arm = _vessel_arms(system, offset)
     position = _positions(system, offset, arm, batch, start)
     seated = None
     if system.points["connect"].size:
@@ -152,7 +174,7 @@ def mooring_state(
         forces = EndForces(*at_fairlead, near.anchor_horizontal, near.anchor_vertical)
     spans = solve_spans(system, position, forces)
     _check_reach(system, spans)
-    return _assemble(system, offset, arm, motion, position, spans, seated)
+    return _loads(system, offset, arm, position, spans), arm, spans, seated
 
 
 def force_offset_curve(
@@ -244,17 +266,21 @@ def _floaters(system):
     return system.point_floater[system.points["vessel"]]
 
 
-def vessel_points(system, offset):
-    """Return arms (..., v, 3) from displaced reference points, and Jacobians (..., v, 3, 6 m)."""
-    body, floater = system.position[..., system.points["vessel"], :], _floaters(system)
+def _vessel_arms(system, offset):
+    """Return the vessel points (..., v, 3) from the displaced reference points, in fixed axes."""
     angles = offset.reshape(*offset.shape[:-1], -1, 6)[..., 3:]
-    arm = (attitude(angles)[..., floater, :, :] @ body[..., None])[..., 0]
-    motion = np.zeros(arm.shape + (6,))
-    motion[..., :3] = np.eye(3)
-    motion[..., 3:] = -skew(arm) @ attitude_rate(angles)[..., floater, :, :]
+    turned = system.vessel_axes @ attitude(angles)[..., _floaters(system), :, :]
+    return (turned @ system.position[..., system.points["vessel"], :, None])[..., 0]
+
+
+def vessel_motion(system: MooringSystem, offset: NDArray) -> NDArray:
+    """Return d(position of the vessel points) / d(offset) (..., v, 3, 6 m)."""
+    angles, floater = offset.reshape(*offset.shape[:-1], -1, 6)[..., 3:], _floaters(system)
+    spin = system.vessel_axes @ attitude_rate(angles)[..., floater, :, :]
+    by_rotation = -skew(_vessel_arms(system, offset)) @ spin
+    motion = np.concatenate(np.broadcast_arrays(system.vessel_axes, by_rotation), axis=-1)
     of_floater = np.eye(len(system.floater_origin))[floater, None, :, None]
-    arm, motion = (system.vessel_axes @ arm[..., None])[..., 0], system.vessel_axes @ motion
-    return arm, (of_floater * motion[..., None, :]).reshape(*arm.shape, system.motions)
+    return (of_floater * motion[..., None, :]).reshape(*motion.shape[:-1], system.motions)
 
 
 def _positions(system, offset, arm, batch, start):
@@ -402,8 +428,9 @@ def _balance(system, position, near=None):
     """Return force (..., f) and stiffness of the free coordinates, a force scale, the lines."""
     lifted, normal, sunk = _on_seabed(system, position)
     spans, motion = solve_spans(system, lifted, near), _free_motion(system, position)
-    force, rate = _point_forces(system, spans, _end_rates(system, spans, _sliding(motion, normal)))
-    force = force + point_loads(system, lifted) + _seat(system) * sunk[..., None] * normal
+    rate = _on_points(system, _end_rates(system, spans, _sliding(motion, normal)))
+    force = _line_forces(system, spans) + point_loads(system, lifted)
+    force += _seat(system) * sunk[..., None] * normal
     lines = spans.lines
     scale = (
         lines.tension.max(-1)
@@ -471,48 +498,34 @@ def _check_reach(system, spans):
 
 def _end_rates(system, spans, rate):
     """Return d(forces on both ends) / d(coordinates) (..., l, 2, 3, n) from the points' rates."""
-    ends = rate[..., system.ends, :, :]
-    return (spans.gradient @ ends.reshape(*ends.shape[:-3], 6, -1)).reshape(ends.shape)
+    ends, gradient = rate[..., system.ends, :, :], span_gradient(system, spans)
+    return (gradient @ ends.reshape(*ends.shape[:-3], 6, -1)).reshape(ends.shape)
 
 
-def _point_forces(system, spans, end_rates):
-    """Return the line forces on all points (..., p, 3) and their derivatives (..., p, 3, n)."""
+def _on_points(system, at_ends):
+    """Return the sums (..., p, 3, n) at all points of vectors (..., l, 2, 3, n) at line ends."""
     incidence = np.eye(len(system.point_names))[:, system.ends.ravel()]
-    batch, ends = end_rates.shape[:-4], system.ends.size
-    rate = incidence @ end_rates.reshape(*batch, ends, -1)
-    return incidence @ spans.force.reshape(*batch, ends, 3), rate.reshape(*rate.shape[:-1], 3, -1)
+    sums = incidence @ at_ends.reshape(*at_ends.shape[:-4], system.ends.size, -1)
+    return sums.reshape(*sums.shape[:-1], 3, -1)
+
+
+def _line_forces(system, spans):
+    """Return the forces (..., p, 3) of the lines on all points."""
+    return _on_points(system, spans.force[..., None])[..., 0]
 
 
 # --- the whole system -----------------------------------------------------------------------------
 
 
-def _assemble(system, offset, arm, motion, position, spans: Spans, normal):
-    """Add the line forces to platform forces, stiffness and tension gradients."""
-    vessel, rate = system.points["vessel"], np.zeros((*position.shape, system.motions))
-    rate[..., vessel, :, :] = motion
-    if normal is not None:
-        free = _free_motion(system, position)
-        rate = np.concatenate([rate, _sliding(free, normal)], axis=-1)
-    end_rates = _end_rates(system, spans, rate)
-    force, force_rate = _point_forces(system, spans, end_rates)
-    if normal is not None:
-        loaded = force + point_loads(system, position)
-        follow = _follow(_free_stiffness(system, position, free, normal, loaded, force_rate))
-        force_rate = force_rate @ follow[..., None, :, :]
-        end_rates = end_rates @ follow[..., None, None, :, :]
-    on_vessel, vessel_rate = force[..., vessel, :], -force_rate[..., vessel, :, :]
-    lever = skew(arm)
-    total = _on_floaters(system, on_vessel[..., None], lever @ on_vessel[..., None])[..., 0]
-    arm_rate = motion * (np.arange(system.motions) % 6 >= 3)
-    stiffness = _on_floaters(system, vessel_rate, lever @ vessel_rate + skew(on_vessel) @ arm_rate)
+def _loads(system, offset, arm, position, spans: Spans) -> MooringLoads:
+    """Add the line forces to platform forces and tensions."""
+    on_vessel = _line_forces(system, spans)[..., system.points["vessel"], :, None]
+    total = _on_floaters(system, on_vessel, skew(arm) @ on_vessel)[..., 0]
     horizontal, vertical = np.hypot(spans.force[..., 0], spans.force[..., 1]), spans.force[..., 2]
     tension = np.hypot(horizontal, vertical)
-    along = spans.force / np.where(tension > 0, tension, 1.0)[..., None]
-    gradient = (along[..., None, :] @ end_rates)[..., 0, :]
-    return MooringState(
+    return MooringLoads(
         offset=np.array(np.broadcast_to(offset, total.shape)),
         force=total,
-        stiffness=stiffness,
         fairlead_tension=tension[..., 1],
         anchor_tension=tension[..., 0],
         fairlead_horizontal=horizontal[..., 1],
@@ -520,9 +533,36 @@ def _assemble(system, offset, arm, motion, position, spans: Spans, normal):
         anchor_horizontal=horizontal[..., 0],
         anchor_vertical=vertical[..., 0],
         grounded_length=np.diff(spans.touchdown)[..., 0] * system.length,
+        point_position=position,
+    )
+
+
+def _with_derivatives(system, loads: MooringLoads, arm, spans: Spans, normal) -> MooringState:
+    """Add stiffness and tension gradients, for which the free points stay in equilibrium."""
+    position, vessel = loads.point_position, system.points["vessel"]
+    rate = np.zeros((*position.shape, system.motions))
+    rate[..., vessel, :, :] = motion = vessel_motion(system, loads.offset)
+    if normal is not None:
+        free = _free_motion(system, position)
+        rate = np.concatenate([rate, _sliding(free, normal)], axis=-1)
+    end_rates = _end_rates(system, spans, rate)
+    force, force_rate = _line_forces(system, spans), _on_points(system, end_rates)
+    if normal is not None:
+        loaded = force + point_loads(system, position)
+        follow = _follow(_free_stiffness(system, position, free, normal, loaded, force_rate))
+        force_rate = force_rate @ follow[..., None, :, :]
+        end_rates = end_rates @ follow[..., None, None, :, :]
+    vessel_rate = -force_rate[..., vessel, :, :]
+    arm_rate = motion * (np.arange(system.motions) % 6 >= 3)
+    moment_rate = skew(arm) @ vessel_rate + skew(force[..., vessel, :]) @ arm_rate
+    tension = np.linalg.norm(spans.force, axis=-1, keepdims=True)
+    along = spans.force / np.where(tension > 0, tension, 1.0)
+    gradient = (along[..., None, :] @ end_rates)[..., 0, :]
+    return MooringState(
+        **vars(loads),
+        stiffness=_on_floaters(system, vessel_rate, moment_rate),
         tension_gradient=gradient[..., 1, :],
         anchor_tension_gradient=gradient[..., 0, :],
-        point_position=position,
     )
 
 
@@ -552,7 +592,7 @@ def _follow(stiffness):
 
 def fairlead_forces(mooring: MooringSystem, offset: NDArray) -> NDArray:
     """Return the fairlead forces (..., l, 3) at platform offsets (..., 6)."""
-    state = mooring_state(mooring, offset)
+    state = mooring_loads(mooring, offset)
     ends = (
         state.point_position[..., mooring.end_b, :2],
         state.point_position[..., mooring.end_a, :2],
