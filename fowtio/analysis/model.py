@@ -373,7 +373,9 @@ class Model:
         try:
             return changed(self, name, change)
         except (TypeError, ValueError) as error:
-            raise ModelError(f"cannot change {name}: {error}") from None
+            may_be_gain = self.gains and not hasattr(self, name.partition(".")[0])
+            hint = f"; its gains are {', '.join(self.gains)}" if may_be_gain else ""
+            raise ModelError(f"cannot change {name}: {error}{hint}") from None
 
     @cached_property
     def changes(self) -> tuple[str, ...]:

@@ -33,6 +33,14 @@ def test_the_gains_are_those_of_the_file(model):
     assert not gains["Fl_Kp"].any()
 
 
+def test_an_unknown_gain_lists_the_known_ones(model):
+    with pytest.raises(fowtio.ModelError, match=r"its gains are .*PC_GS_KP"):
+        model.scaled("PC_KP", 2.0)
+    with pytest.raises(fowtio.ModelError, match="has no field 'weight'") as raised:
+        model.scaled("platform.weight", 2.0)
+    assert "gains" not in str(raised.value)
+
+
 @pytest.mark.parametrize("ending", [b"\n", b"\r\n"])
 def test_a_gain_in_python_is_the_same_gain_in_the_file(model, oc4_folder, tmp_path, ending):
     given = tmp_path / "given.IN"
