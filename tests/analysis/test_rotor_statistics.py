@@ -7,8 +7,8 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis import simulation
 from fowtio.analysis.rotor_simulation import RotorSimulator
-from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.formats.units import openfast_unit
 from fowtio.results.checks import loads_alerts
 from fowtio.results.simulation import write_simulation_of
@@ -101,17 +101,28 @@ def test_a_long_time_step_is_reported(study, tmp_path):
     assert "history_step" in [alert.code for alert in found.alerts]
 
 
-def assert_histories_agree(result, seeds=16):
-    """The means over hours are within 4 standard errors, plus the error of the spectral methods.
+SEEDS = 16
 
-    That is 1 % of σ for the reference sea, 5 % of the DEL for Dirlik's method, and 0.2 σ of the
-    extremes for the assumption of independent peaks.
+
+def histories(result):
+    """Yield the channels (c, t) of one hour for each seed, in SI units."""
+    s = result.statistics
+    factors = [openfast_unit(name, unit)[1] for name, unit in zip(s.names, s.units, strict=True)]
+    for seed in range(SEEDS):
+        yield (result.time_series(seed=seed).data[:, 2:] / factors).T
+
+
+def missed_statistics(result, records):
+    """Return the errors that exceed their tolerance, in units of it, by estimate and channel.
+
+    The tolerance of the means over hours is 4 standard errors, plus the error of the spectral
+    methods. That is 1 % of σ for the reference sea, 5 % of the DEL for Dirlik's method, and 0.2 σ
+    of the extremes for the assumption of independent peaks.
     """
     s, hours = result.statistics, []
     moving = s.std > 1e-6
-    factors = [openfast_unit(name, unit)[1] for name, unit in zip(s.names, s.units, strict=True)]
-    for seed in range(seeds):
-        data = (result.time_series(seed=seed).data[:, 2:] / factors).T[moving]
+    for record in records:
+        data = record[moving]
         dels = [
             (np.sum(fatpack.find_rainflow_ranges(x, k=256) ** m) / 3600) ** (1 / m)
             for x, m in zip(data, s.exponent[moving], strict=True)
@@ -120,10 +131,10 @@ def assert_histories_agree(result, seeds=16):
             [data.mean(axis=1), data.std(axis=1), dels, data.max(axis=1), data.min(axis=1)]
         )
     method = np.array([0.01 * s.std, 0.01 * s.std, 0.05 * s.equivalent, 0.2 * s.std, 0.2 * s.std])
-    allowed = 4 * np.std(hours, axis=0, ddof=1) / np.sqrt(seeds) + method[:, moving]
+    allowed = 4 * np.std(hours, axis=0, ddof=1) / np.sqrt(len(hours)) + method[:, moving]
     excess = np.abs(np.mean(hours, axis=0) - estimates(result)[:, moving]) / allowed
     names = np.array(s.names)[moving]
-    assert not {(ESTIMATES[i], names[k]): excess[i, k] for i, k in np.argwhere(~(excess < 1))}
+    return {(ESTIMATES[i], names[k]): excess[i, k] for i, k in np.argwhere(~(excess < 1))}
 
 
 @pytest.mark.slow
@@ -133,7 +144,7 @@ def assert_histories_agree(result, seeds=16):
     reason="the DEL of YawBrMxp is 8 % lower in the histories, which is 1.15 tolerances",
 )
 def test_histories_in_operation_have_the_statistics(rated):
-    assert_histories_agree(rated)
+    assert not missed_statistics(rated, histories(rated))
 
 
 @pytest.fixture(scope="module")
@@ -151,21 +162,24 @@ def storm(oc4_folder):
     " spectra lack: σ is 25 % higher for PtfmYaw and 5 % higher for TwrBsMyt",
 )
 def test_histories_in_a_storm_have_the_statistics(storm):
-    assert_histories_agree(storm)
+    assert not missed_statistics(storm, histories(storm))
 
 
 @pytest.mark.slow
-def test_yaw_in_a_storm_has_its_statistics_at_a_steady_rotor_speed(storm):
-    """With a free azimuth, the periodic loads sweep through the yaw resonance and add 25 %.
+def test_a_storm_has_its_variances_and_dels_with_a_linear_turbine(storm, monkeypatch):
+    """Without the three effects of the previous test, only extremes miss, by 1.15 tolerances."""
+    monkeypatch.setattr(simulation, "turbine_residuals", lambda turbine, wind, *_: [wind])
+    s, time = storm.statistics, np.arange(0.0, 3600.0, 0.1)
+    turned = s.select(["RotSpeed"]).mean * time
 
-    The resonance has a period of 79 s and 8 % of critical damping, so σ of one hour scatters by
-    about 10 %. The tolerance is 2.5 standard errors of six hours.
-    """
-    time = np.arange(0.0, 3600.0, 0.25)
-    azimuth = storm.statistics.select(["RotSpeed"]).mean * time
-    records = (Realisation(count=len(time), step=0.25, seed=k, azimuth=azimuth) for k in range(6))
-    variance = np.mean([simulate_channels(storm, given)["PtfmYaw"].var() for given in records])
-    assert np.sqrt(variance) == pytest.approx(storm.statistics.select(["PtfmYaw"]).std[0], rel=0.1)
+    def record(seed):
+        azimuth = turned + 2 * np.pi * seed / SEEDS
+        given = simulation.Realisation(count=len(time), step=0.1, seed=seed, azimuth=azimuth)
+        series = simulation.simulate_channels(storm, given)
+        return np.array([series[name] for name in s.names])
+
+    missed = missed_statistics(storm, map(record, range(SEEDS)))
+    assert {estimate for estimate, _ in missed} <= {"maximum", "minimum"}
 
 
 def test_reference_sea_against_the_own_sea(run, rated, monkeypatch):
