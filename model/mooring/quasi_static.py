@@ -31,9 +31,9 @@ from model.dynamics.motion import Motion
 from model.dynamics.periodic_record import PeriodicRecord
 from model.mooring.network import PER_LINE
 from model.mooring.system import (
-    MooringLoads,
+    MooringForces,
     MooringSystem,
-    mooring_loads,
+    mooring_forces,
     mooring_state,
     tension_names,
 )
@@ -184,7 +184,7 @@ class QuasiStaticMooring(Force):
         directions = (spread / std[..., None])[:, lines].swapaxes(0, 1)
         offsets = restoring.mean + np.multiply.outer(LEVELS, directions)
         values = np.zeros((len(LEVELS), *std.shape))
-        tension = mooring_loads(self.system, offsets).anchor_tension
+        tension = mooring_forces(self.system, offsets).anchor_tension
         values[..., lines] = np.einsum("nkbk->nbk", tension[..., lines])
         values *= values[np.abs(LEVELS) <= 3].any(axis=0)  # rarer loads are not resolved
         mean = np.tensordot(_PROBABILITY, values, 1)
@@ -200,7 +200,7 @@ class QuasiStaticMooring(Force):
 
 
 class _Catenaries(NonlinearForce):
-    state: MooringLoads | None = None  # of the last motion, from which the next search starts
+    state: MooringForces | None = None  # of the last motion, from which the next search starts
 
     def __init__(
         self,
@@ -221,7 +221,7 @@ class _Catenaries(NonlinearForce):
     def residual(self, motion: np.ndarray) -> np.ndarray:
         linear, moved = self.restoring, self.record.series(motion, _CATENARY_STEP)
         position = self.position + moved
-        self.state = state = mooring_loads(self.system, position, self.state)
+        self.state = state = mooring_forces(self.system, position, self.state)
         force = state.force - self.steady + moved @ linear.stiffness.T
         tension = np.hstack([state.fairlead_tension, state.anchor_tension])
         tension -= linear.tension + (position - linear.mean) @ linear.gradient.T

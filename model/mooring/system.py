@@ -37,7 +37,7 @@ _MAX_TURN = 0.5  # of a body in one step [rad]
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class MooringLoads:
+class MooringForces:
     """Forces and tensions of a mooring system at offsets of the platform.
 
     "Anchor" is end a of a line and "fairlead" its end b, whatever they are attached to.
@@ -86,8 +86,8 @@ class MooringLoads:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True, repr=False)
-class MooringState(MooringLoads):
-    """The `MooringLoads` with their derivatives.
+class MooringState(MooringForces):
+    """The `MooringForces` with their derivatives.
 
     Attributes
     ----------
@@ -112,7 +112,7 @@ def mooring_state(
     system: MooringSystem,
     offset: ArrayLike,
     start: ArrayLike | None = None,
-    near: MooringLoads | None = None,
+    near: MooringForces | None = None,
 ) -> MooringState:
     """Return forces, tensions, stiffness and tension gradients of a mooring system.
 
@@ -126,7 +126,7 @@ def mooring_state(
     start : (..., p, 3) array, optional
         Point positions to start the search for the equilibrium of connect points from, for example
         those of a state nearby.
-    near : MooringLoads, optional
+    near : MooringForces, optional
         At an offset nearby; the search for the shapes of the lines starts from it.
 
     Returns
@@ -147,15 +147,15 @@ def mooring_state(
     return _with_derivatives(system, *_solve_network(system, offset, start, near))
 
 
-def mooring_loads(
-    system: MooringSystem, offset: ArrayLike, near: MooringLoads | None = None
-) -> MooringLoads:
+def mooring_forces(
+    system: MooringSystem, offset: ArrayLike, near: MooringForces | None = None
+) -> MooringForces:
     """Return `mooring_state` without the derivatives, which take most of its time."""
     return _solve_network(system, offset, near.point_position if near else None, near)[0]
 
 
 def _solve_network(system, offset, start, near):
-    """Return the `MooringLoads`, the vessel arms, the `Spans` and the normals of the seabed."""
+    """Return the `MooringForces`, the vessel arms, the `Spans` and the normals of the seabed."""
     offset = np.asarray(offset, dtype=float)
     if offset.shape[-1:] != (system.motions,):
         raise ValueError(
@@ -517,13 +517,13 @@ def _line_forces(system, spans):
 # --- the whole system -----------------------------------------------------------------------------
 
 
-def _loads(system, offset, arm, position, spans: Spans) -> MooringLoads:
+def _loads(system, offset, arm, position, spans: Spans) -> MooringForces:
     """Add the line forces to platform forces and tensions."""
     on_vessel = _line_forces(system, spans)[..., system.points["vessel"], :, None]
     total = _on_floaters(system, on_vessel, skew(arm) @ on_vessel)[..., 0]
     horizontal, vertical = np.hypot(spans.force[..., 0], spans.force[..., 1]), spans.force[..., 2]
     tension = np.hypot(horizontal, vertical)
-    return MooringLoads(
+    return MooringForces(
         offset=np.array(np.broadcast_to(offset, total.shape)),
         force=total,
         fairlead_tension=tension[..., 1],
@@ -537,7 +537,7 @@ def _loads(system, offset, arm, position, spans: Spans) -> MooringLoads:
     )
 
 
-def _with_derivatives(system, loads: MooringLoads, arm, spans: Spans, normal) -> MooringState:
+def _with_derivatives(system, loads: MooringForces, arm, spans: Spans, normal) -> MooringState:
     """Add stiffness and tension gradients, for which the free points stay in equilibrium."""
     position, vessel = loads.point_position, system.points["vessel"]
     rate = np.zeros((*position.shape, system.motions))
@@ -592,7 +592,7 @@ def _follow(stiffness):
 
 def fairlead_forces(mooring: MooringSystem, offset: NDArray) -> NDArray:
     """Return the fairlead forces (..., l, 3) at platform offsets (..., 6)."""
-    state = mooring_loads(mooring, offset)
+    state = mooring_forces(mooring, offset)
     ends = (
         state.point_position[..., mooring.end_b, :2],
         state.point_position[..., mooring.end_a, :2],
