@@ -276,8 +276,10 @@ class Pose:
         rows = np.zeros((len(axes), len(kinematics.rows), 6))
         rows[:, :6] = _twists(np.broadcast_to(np.eye(3), self.platform.shape), self.origin)
         rows[:, -sections.shape[1] :] = sections
-        arms = np.cross(rows[:, None, :, 3:], self.tower[:, :, None])
-        self.tower_rows = rows[:, None, :, :3] + arms
+        # One matrix product is twice as fast as the cross products of all rows with all nodes.
+        turning = skew(rows[..., 3:]).reshape(len(rows), -1, 3)
+        self.tower_rows = (self.tower @ turning.mT).reshape(len(rows), count, -1, 3)
+        self.tower_rows += rows[:, None, :, :3]
         self.tower_rows[:, :, TOWER] = translation[:, :count].swapaxes(2, 3)
         step = kinematics.structure.tower.length / count
         above = np.clip((kinematics.modes.height[:, None] - kinematics.heights) / step + 0.5, 0, 1)
