@@ -167,7 +167,7 @@ def attitude(angles: ArrayLike) -> NDArray:
     The direction of its heel is thus measured in fixed axes, as the hydrostatic stiffness needs it.
     """
     angles = np.asarray(angles, dtype=float)
-    return rotation(angles * [1.0, 1.0, 0.0]) @ rotation(angles * [0.0, 0.0, 1.0])
+    return rotation(angles * [1.0, 1.0, 0.0]) @ about_axis(angles[..., 2], 2)
 
 
 def attitude_rate(angles: ArrayLike) -> NDArray:

@@ -26,7 +26,9 @@ def series(amplitudes: NDArray, count: int, axis: int = 0) -> NDArray:
 
 def amplitudes(series: NDArray, axis: int = 0) -> NDArray:
     """Return the complex amplitudes of one period of a time series."""
-    return scipy.fft.rfft(series, axis=axis, norm="forward") * 2
+    one_sided = scipy.fft.rfft(series, axis=axis, norm="forward")
+    one_sided *= 2
+    return one_sided
 
 
 def filtered(record: NDArray, transfer: ArrayLike) -> NDArray:

@@ -121,7 +121,8 @@ class LinearOutputs:
 
     def of_turbine(self, rows: np.ndarray) -> np.ndarray:
         """Return the channels (..., c, k) that rows (..., p, k) of the turbine contribute to."""
-        return real_product(self.turbine_rows, rows[..., : self.turbine_rows.shape[1], :])
+        used = np.flatnonzero(self.turbine_rows.any(axis=0))  # most rows only drive the motions
+        return real_product(self.turbine_rows[:, used], rows[..., used, :])
 
     def to_wind(self, excitation: Excitation, count: int | None = None) -> np.ndarray:
         """Return the direct part (c, k, n or 1) of the channels per unit of k wind inputs.

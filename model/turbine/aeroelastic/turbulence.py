@@ -125,7 +125,7 @@ class TurbulentLoads:
                 used = np.flatnonzero(shares)
                 for side, sign in enumerate((1, -1) if k <= _MIRRORED else (1,)):
                     distance = edges[:, None] - centre - sign * order * self.speed
-                    in_bands = np.diff(scipy.special.ndtr(distance / spread), axis=0)
+                    in_bands = np.diff(_normal_distribution(distance / spread), axis=0)
                     density = np.tensordot(in_bands / np.diff(edges)[:, None], variance, 1)
                     weights[:, side, used] += shares[used, None, None] * density[:, None]
         table = self.table if rows is None else rows.astype(np.float32) @ self.table
@@ -244,6 +244,14 @@ def _principal(weights: NDArray) -> tuple[NDArray, NDArray]:
     values, vectors = np.linalg.eigh(inverse[:, None] * products * inverse)
     vectors = vectors[:, values > _RANK_TOLERANCE**2]
     return size[:, None] * vectors, (vectors.T * inverse) @ weights
+
+
+def _normal_distribution(z: NDArray) -> NDArray:
+    """Return Φ(z), which is evaluated only where it differs from 0 and 1 by more than rounding."""
+    probability = (z > 0).astype(float)
+    near = np.abs(z) < 8
+    probability[near] = scipy.special.ndtr(z[near])
+    return probability
 
 
 def _single(values: NDArray) -> NDArray:
