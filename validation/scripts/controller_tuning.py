@@ -3,7 +3,7 @@
 gains DATA       the schedules against those that ROSCO ships; DATA has the folders iea15 and nrel5
 speed            processor time of the margins and of `fowtio run`
 critical DIR     the platform pitch in OpenFAST below and above the critical gain; five minutes
-tuned DIR        OpenFAST with the given and with the tuned controller; an hour
+tuned DIR [X]    OpenFAST with the given controller and one tuned for the overspeed X; an hour
 focal DATA DIR   the first test of FOCAL's campaign 4, measured and in both programs; half an hour
 """
 
@@ -160,10 +160,10 @@ def critical(folder: str) -> pd.DataFrame:
     return pd.DataFrame(rows).T
 
 
-def tuned(folder: str) -> pd.DataFrame:
+def tuned(folder: str, overspeed: str = "1.2") -> pd.DataFrame:
     """Return DEL and maximum speed in one hour of the same wind and waves, before and after."""
     study = fowtio.load(STUDY)
-    tuning, rows = fowtio.tune(fowtio.build(study)), {}
+    tuning, rows = fowtio.tune(fowtio.build(study), overspeed=float(overspeed)), {}
     print(tuning.after.targets)
     plan = Plan(cases=[case.name for case in tuning.cases], duration=3600.0, transient=200.0)
     for label, trial in {"before": tuning.before, "after": tuning.after}.items():
@@ -175,6 +175,9 @@ def tuned(folder: str) -> pd.DataFrame:
                 "OpenFAST [MN m]": moment.equivalent[0] / 1e3,
                 "maximum speed, fowtio [rpm]": predicted["RotSpeed"].expected_maximum * 30 / np.pi,
                 "OpenFAST [rpm]": table["RotSpeed"].max(),
+                "σ of its 10 min maxima": np.std(
+                    [part.max() for part in np.array_split(table["RotSpeed"].to_numpy(), 6)], ddof=1
+                ),
             }
     return pd.DataFrame(rows).T.sort_index(level=0, sort_remaining=False)
 
