@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
-from hypothesis import assume, given, settings
+from hypothesis import assume, example, given, settings
 from hypothesis import strategies as st
 from line_samples import catenary
 
@@ -180,11 +180,11 @@ OPERATING = np.array([8.278, 0.0389, -0.038, *np.radians([0.20072, 3.3121, 0.080
 def differences(system, offset):
     """-dF/dq, dT/dq and dTa/dq by central differences of fourth order.
 
-    Of three steps each entry takes the one whose second-order estimates at h and 2 h differ least:
-    long steps meet the kinks where a line lifts off or friction ends, short ones the rounding of
-    positions (1e-13 m of some MN/m).
+    Of five steps each entry takes the one whose second-order estimates at h and 2 h differ least:
+    long steps meet the kinks where a line lifts off or friction ends, and the knee where a tendon
+    goes slack; short ones meet the rounding of positions (1e-13 m of some MN/m).
     """
-    steps = np.array([3e-2] * 3 + [5e-4] * 3) * np.array([1, 0.2, 0.04])[:, None]
+    steps = np.array([3e-2] * 3 + [5e-4] * 3) * 0.2 ** np.arange(5)[:, None]
     moves = np.array([-2, -1, 1, 2])[:, None, None, None] * (steps[:, :, None] * np.eye(6))
     state = mooring_state(system, offset + moves)
     lying = state.grounded_length > 0
@@ -321,6 +321,7 @@ OFFSETS = st.tuples(*[st.floats(-1, 1) for _ in range(6)]).map(
 @pytest.mark.parametrize("kind", KINDS)
 @settings(max_examples=5)
 @given(OFFSETS)
+@example(offset=np.array([0, 0, -4, 0.2, 0, 0]))  # one tendon is nearly slack
 def test_derivatives_of_every_kind(kind, offset):
     """Stiffness and both tension gradients at rest and displaced, with the free points
     following.
