@@ -27,7 +27,14 @@ from model.dynamics.iteration import Iterate, converge
 from model.dynamics.linalg import semidefinite_factor
 from model.dynamics.motion import Motion
 from model.dynamics.settings import Settings
-from model.dynamics.solve import Solution, input_count, left_hand_side, linearised, solution_fields
+from model.dynamics.solve import (
+    Solution,
+    input_count,
+    left_hand_side,
+    linearised,
+    solution_fields,
+    total_terms,
+)
 
 
 @dataclass(frozen=True, eq=False)
@@ -133,7 +140,8 @@ class _Block:
 
     def __init__(self, part: Part, position: np.ndarray, linked: Dofs):
         cases, self.part = part.excitation.batched(), part
-        constant, iterated, retained = linearised(part.forces, part.dofs, position, cases, linked)
+        terms, iterated, retained = linearised(part.forces, part.dofs, position, cases, linked)
+        constant = total_terms(terms, part.dofs)
         if constant.stiffness is None:
             constant += LinearTerms(stiffness=np.zeros((1, len(part.dofs), len(part.dofs))))
         spectra = cases.stacked(input_count(cases, constant))

@@ -200,11 +200,13 @@ def _solve_chunk(
 ) -> dict[str, Any]:
     """Return the fields of `Solution` that depend on the load case."""
     position = start
-    constant, iterated, retained = linearised(forces, dofs, position, excitation)
-    if constant.mean_force is not None:  # the load cases have their own equilibria
-        load = constant.mean_force
+    terms_of_forces, iterated, retained = linearised(forces, dofs, position, excitation)
+    means = [(own, LinearTerms(mean_force=t.mean_force)) for own, t in terms_of_forces]
+    load = total_terms(means, dofs).mean_force
+    if load is not None:  # the load cases have their own equilibria
         position = equilibrium(forces, dofs, start.repeat(len(load), axis=0), load)
-        constant, iterated, retained = linearised(forces, dofs, position, excitation)
+        terms_of_forces, iterated, retained = linearised(forces, dofs, position, excitation)
+    constant = total_terms(terms_of_forces, dofs)
 
     # The degrees of freedom on which no iterated force acts are eliminated once.
     spectra = excitation.stacked(max(inputs, input_count(excitation, constant)))
@@ -260,9 +262,9 @@ def linearised(
     position: np.ndarray,
     excitation: Excitation,
     kept: Dofs = (),
-) -> tuple[LinearTerms, list[tuple[Force, LinearisedForce, np.ndarray]], Dofs]:
-    """Return the sum of the linear forces, the iterated forces, and the DOFs to retain."""
-    constant = LinearTerms()
+) -> tuple[list[tuple[Dofs, LinearTerms]], list[tuple[Force, LinearisedForce, np.ndarray]], Dofs]:
+    """Return the linear forces with their DOFs, the iterated forces, and the DOFs to retain."""
+    constant = []
     iterated = []
     needed = set(kept)
     for force in forces:
@@ -271,7 +273,7 @@ def linearised(
         if isinstance(linear, LinearTerms):
             terms = with_static_stiffness(linear, force, local_position)
             terms = terms.checked(force.name, d=len(force.dofs), **excitation.sizes)
-            constant += terms.reindexed(force.dofs, dofs)
+            constant.append((force.dofs, terms))
         elif isinstance(linear, LinearisedForce):
             iterated.append((force, linear, local_position))
         else:
@@ -285,12 +287,18 @@ def linearised(
     return constant, iterated, tuple(dof for dof in dofs if dof in needed) or dofs
 
 
+def total_terms(parts: Sequence[tuple[Dofs, LinearTerms]], dofs: Dofs) -> LinearTerms:
+    """Return the sum over common DOFs of terms that each have their own."""
+    return sum((terms.reindexed(own, dofs) for own, terms in parts), LinearTerms())
+
+
 def linear_terms(
     forces: Sequence[Force], dofs: Dofs, position: np.ndarray, excitation: Excitation
 ) -> LinearTerms:
     """Return the sum of forces about a position (q,), with their initial coefficients."""
     excitation = excitation.batched()
-    total, iterated, _ = linearised(forces, dofs, position[None], excitation)
+    constant, iterated, _ = linearised(forces, dofs, position[None], excitation)
+    total = total_terms(constant, dofs)
     for item in iterated:
         total += Iterate(*item, dofs, excitation.sizes).terms
     return batch.take(total, 0)

@@ -114,8 +114,7 @@ class QuasiStaticMooring(Force):
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
         """Return the force, beginning with the tangent stiffness."""
-        still = np.zeros((*position.shape, self.system.motions))
-        return _AveragedMooring(self, self.averaged(position, still))
+        return _AveragedMooring(self, position)
 
     def in_time(
         self, record: PeriodicRecord, position: np.ndarray, result: MeanRestoring
@@ -240,8 +239,13 @@ class _Coefficients:
 @dataclass(frozen=True, eq=False)
 class _AveragedMooring(LinearisedForce):
     force: QuasiStaticMooring
-    rest: MeanRestoring
+    position: np.ndarray
     stage = 2
+
+    @cached_property
+    def rest(self) -> MeanRestoring:
+        still = np.zeros((*self.position.shape, self.force.system.motions))
+        return self.force.averaged(self.position, still)
 
     def initial(self) -> _Coefficients:
         radius = np.full(1, INITIAL_RADIUS)
