@@ -131,9 +131,7 @@ class LinearOutputs:
         """
         if excitation.wind_loads is None:
             return self.wind[:, :count, None]
-        loads = np.moveaxis(excitation.wind_loads[:, : self.turbine_rows.shape[1], :count], 0, -1)
-        p, k, n = loads.shape
-        out = self.of_turbine(loads.reshape(p, k * n)).reshape(-1, k, n)
+        out = np.moveaxis(self.of_turbine(excitation.wind_loads[..., :count]), 0, -1)
         out[:, :WIND_INPUTS] += (self.wind.T * ~self.turbine_rows.any(axis=1)).T[:, :count, None]
         return out
 
@@ -334,13 +332,15 @@ def stack_outputs(designs: Sequence[LinearOutputs]) -> LinearOutputs:
 
 def channel_response(outputs: LinearOutputs, response: Response) -> ChannelResponse:
     """Return the channels of a response, phases kept."""
+    # With a lag, the rows are slow to form, and the coherent and incoherent parts both need them.
+    rows = None if outputs.lag is None else channel_rows(outputs, response)
     return ChannelResponse(
         names=outputs.names,
         units=outputs.units,
-        transfer=channel_transfer(outputs, response),
+        transfer=channel_transfer(outputs, response, rows),
         headings=len(response.excitation.heading),
         mean=channel_mean(outputs, response),
-        incoherent=incoherent_spectra(outputs, response),
+        incoherent=incoherent_spectra(outputs, response, rows),
         nonlinearity=channel_nonlinearity(outputs, response),
     )
 
@@ -379,7 +379,8 @@ def channel_rows(
     if outputs.lag is not None:
         rows += outputs.of_turbine(outputs.lag(response.excitation.omega)[at])
     for dofs, channels, dynamic, scale in _dynamic_parts(outputs, response, omega):
-        rows = np.array(np.broadcast_to(rows, (*response.motion.shape[:-3], *rows.shape[-3:])))
+        if rows.shape != (shape := (*response.motion.shape[:-3], *rows.shape[-3:])):
+            rows = np.broadcast_to(rows, shape).copy()
         by_motion = np.moveaxis(dynamic[..., : len(dofs), :], -1, -3)
         rows[..., channels, :] += reindex(by_motion, dofs, response.dofs)
         rows[..., channels, :] *= scale[..., None, :, None]
@@ -412,19 +413,23 @@ def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:
     return np.broadcast_to(mean, (*response.offset.shape[:-1], len(outputs.names)))
 
 
-def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the transfer functions (..., c, r, n) of channels to the inputs of a response."""
+def channel_transfer(
+    outputs: LinearOutputs, response: Response, rows: np.ndarray | None = None
+) -> np.ndarray:
+    """Return the transfer functions (..., c, r, n) of channels to the inputs of a response.
+
+    The `channel_rows` save time if they are at hand.
+    """
     outputs = about_mean(outputs, response)
     motion, omega = response.motion, response.excitation.omega
-    out = _by_motion(outputs, motion, omega)
+    out = _by_motion(outputs, motion, omega) if rows is None else _product(rows, motion)
     for dofs, channels, dynamic, scale in _dynamic_parts(outputs, response, omega):
         by_motion, by_waves = np.split(dynamic, [len(dofs)], axis=-2)
-        moving = reindex(motion, response.dofs, dofs, -3)
-        added = np.moveaxis(
-            np.moveaxis(by_motion, -1, -3) @ np.moveaxis(moving, -1, -3).copy(), -3, -1
-        )
-        added[..., : by_waves.shape[-2], :] += by_waves
-        out[..., channels, :, :] = scale[..., None, None] * (out[..., channels, :, :] + added)
+        if rows is None:
+            moving = reindex(motion, response.dofs, dofs, -3)
+            out[..., channels, :, :] += _product(np.moveaxis(by_motion, -1, -3), moving)
+            out[..., channels, :, :] *= scale[..., None, None]
+        out[..., channels, : by_waves.shape[-2], :] += scale[..., None, None] * by_waves
     m = len(response.excitation.heading)
     out[..., m:, :] += outputs.to_wind(response.excitation, motion.shape[-2] - m)
     if np.any(np.isfinite(outputs.wave_point)):
@@ -432,52 +437,61 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
     return out
 
 
+def _product(rows: np.ndarray, motion: np.ndarray) -> np.ndarray:
+    """Return the product (..., c, r, n) of rows (..., n, c, q) and motions (..., q, r, n)."""
+    return np.moveaxis(rows @ np.moveaxis(motion, -1, -3).copy(), -3, -1)
+
+
 def _by_motion(outputs: LinearOutputs, motion: np.ndarray, omega: np.ndarray) -> np.ndarray:
     """Return the channels (..., c, r, n) of motions (..., q, r, n), less the `_dynamic_parts`."""
-    if outputs.lag is not None:
-        rows = outputs.rows(omega)
-        rows += outputs.of_turbine(outputs.lag(omega))
-        return np.moveaxis(rows @ np.moveaxis(motion, -1, -3).copy(), -3, -1)
     shape = (*motion.shape[:-3], len(outputs.names), *motion.shape[-2:])
     rates = (outputs.velocity, 1j * omega), (outputs.acceleration, -(omega**2))
     used = [(outputs.position, 1.0), *(pair for pair in rates if np.any(pair[0]))]
     rows = np.concatenate(np.broadcast_arrays(*(rows for rows, _ in used)), axis=-1)
     motions = np.concatenate([factor * motion for _, factor in used], axis=-3)
-    return real_product(rows, motions.reshape(*motions.shape[:-2], -1)).reshape(shape)
+    out = real_product(rows, motions.reshape(*motions.shape[:-2], -1)).reshape(shape)
+    if outputs.lag is not None:
+        lagged = outputs.lag(omega) @ np.moveaxis(motion, -1, -3).copy()
+        out += np.moveaxis(outputs.of_turbine(lagged), -3, -1)
+    return out
 
 
-def incoherent_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
+def incoherent_spectra(
+    outputs: LinearOutputs, response: Response, rows: np.ndarray | None = None
+) -> np.ndarray:
     """Return the spectra (..., n, c) of the channels for the incoherent part of the motions.
 
     A channel Σ (iω)ᵏ Rₖ x has the spectrum Σ ωʲ⁺ᵏ Rⱼ Re{iʲ⁻ᵏ S} Rₖᵀ, where S is that of x. Terms
     with an even k - j need only the real part of S, which is symmetric, and the others only the
-    imaginary part, which is antisymmetric. The upper triangle therefore suffices.
+    imaginary part, which is antisymmetric. The upper triangle therefore suffices. Channels with a
+    lag need the `channel_rows`, which may be given.
     """
     spectra, omega = response.incoherent, response.excitation.omega[:, None]
     out = np.zeros((*spectra.shape[:-2], len(outputs.names)))
     if not np.any(spectra):
         return out
     if outputs.lag is not None:
-        return incoherent_by_rows(outputs, response)
+        rows = channel_rows(outputs, response) if rows is None else rows
+        return incoherent_by_rows(rows, response)
     i, m = np.triu_indices(spectra.shape[-1])
     upper = spectra[..., i, m]
     parts = upper.real.astype(float), upper.imag.astype(float)
-    rows = about_mean(outputs, response).position, outputs.velocity, outputs.acceleration
+    terms = about_mean(outputs, response).position, outputs.velocity, outputs.acceleration
     for j, k in combinations_with_replacement(range(3), 2):
-        mirrored = (-1) ** (k - j) * (i != m) * rows[j][..., m] * rows[k][..., i]
-        pairs = rows[j][..., i] * rows[k][..., m] + mirrored
+        mirrored = (-1) ** (k - j) * (i != m) * terms[j][..., m] * terms[k][..., i]
+        pairs = terms[j][..., i] * terms[k][..., m] + mirrored
         used = np.atleast_2d(pairs.any(axis=-1)).any(axis=0)
         factor = (1, 2, -2)[k - j] * omega ** (j + k)
         out[..., used] += factor * (parts[(k - j) % 2] @ pairs[..., used, :].mT)
     if dynamic := dynamic_channels(outputs, response):
         selected = outputs.select([outputs.names[k] for k in dynamic])
-        out[..., dynamic] = incoherent_by_rows(selected, response)
+        out[..., dynamic] = incoherent_by_rows(channel_rows(selected, response), response)
     return out
 
 
-def incoherent_by_rows(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the `incoherent_spectra` of channels with any dependence on frequency."""
-    rows = np.ascontiguousarray(channel_rows(outputs, response))
+def incoherent_by_rows(rows: np.ndarray, response: Response) -> np.ndarray:
+    """Return the `incoherent_spectra` of `channel_rows`, with any dependence on frequency."""
+    rows = np.ascontiguousarray(rows)
     return np.einsum("...ci,...ci->...c", as_real(rows @ response.incoherent), as_real(rows))
 
 

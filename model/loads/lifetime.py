@@ -13,6 +13,7 @@ from model.frequencies import integration_weights
 from model.loads.channels import (
     LinearOutputs,
     about_mean,
+    channel_rows,
     channel_transfer,
     dynamic_channels,
     incoherent_by_rows,
@@ -91,7 +92,8 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     out /= (2 * np.pi) ** np.array(ORDERS)[:, None]
     if dynamic := dynamic_channels(outputs, response):
         selected = outputs.select([outputs.names[k] for k in dynamic])
-        out[..., dynamic] = _orders(omega) @ incoherent_by_rows(selected, response)
+        rows = channel_rows(selected, response)
+        out[..., dynamic] = _orders(omega) @ incoherent_by_rows(rows, response)
     return out
 
 

@@ -102,7 +102,14 @@ def at_frequencies(grid: np.ndarray, omega: np.ndarray) -> np.ndarray:
 
     By a spline through forces over frequency, which have a limit at zero.
     """
-    return (_unit_splines(tuple(grid))(np.minimum(omega, grid[-1])) * omega[:, None]).T
+    return _spline_weights(tuple(grid.tolist()), tuple(omega.tolist()))
+
+
+@lru_cache(maxsize=4)  # design variants share both sets of frequencies
+def _spline_weights(grid: tuple[float, ...], omega: tuple[float, ...]) -> np.ndarray:
+    weights = _unit_splines(grid)(np.minimum(omega, grid[-1])).T * omega
+    weights.flags.writeable = False
+    return weights
 
 
 @lru_cache(maxsize=2)  # all lines in one water depth have the same frequencies

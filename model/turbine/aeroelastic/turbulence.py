@@ -90,9 +90,11 @@ class TurbulentLoads:
         weights = np.zeros(
             (len(self.orders), grid.size, rank + on_tower.shape[1], 3), dtype=complex
         )
+        by_point = on_blades.reshape(-1, 3 * rank)
         for k, order in enumerate(self.orders):
             turned = at_blades.multiply(np.exp(-1j * order * azimuth).repeat(position.shape[1]))
-            weights[k, :, :rank] = (turned @ on_blades.reshape(-1, 3 * rank)).reshape(-1, rank, 3)
+            at_nodes = turned.real @ by_point + 1j * (turned.imag @ by_point)
+            weights[k, :, :rank] = at_nodes.reshape(-1, rank, 3)
         weights[0, :, rank:] = (at_tower @ on_tower.reshape(len(on_tower), -1)).reshape(
             grid.size, -1, 3
         )

@@ -224,7 +224,7 @@ def _feedback_response(
         changed = inputs.take(probed.ravel(), axis=-1)
         rows = slice(2, 3) if kind else slice(2)  # the relative wind does not change
         changed[:, rows] += fourier.series(probe * (k > 0), records.count)[:, None, None]
-        change = wind.signals(changed, records.step) - signals.take(probed.ravel(), axis=-1)
+        change = wind.signals(changed, records.step) - signals[..., probed.ravel()]
         mean_change = np.einsum("gtkc,gc->gtk", records.by_group(change), weights)
         out[:, 1:, :, kind] = (fourier.amplitudes(mean_change, axis=1) / probe[:, None])[:, 1:]
     return out
