@@ -231,7 +231,7 @@ class Table:
     def _repr_html_(self) -> str:
         """The table as HTML, for reports and notebooks."""
         numeric, size = [self.numeric(k) for k in range(len(self.columns))], ""
-        text = [[typeset_numbers(cell) for cell in row] for row in self.text()]
+        text = [[_typeset_cell(cell) for cell in row] for row in self.text()]
         if len(self.columns) > 2 and self.name != "input_files":
             width = _html_width(self.columns, text)
             size = " over-medium" if width > _MEDIUM else " over-small" if width > _SMALL else ""
@@ -365,6 +365,11 @@ def _row_style(row: Sequence[str]) -> str:
     """Return the style of a sum, or of the verdict whose sign begins the last cell."""
     results = (result for result, sign in SIGNS.items() if row[-1].startswith(sign))
     return "sum" if row[0] == "Sum" else next(results, "")
+
+
+def _typeset_cell(text: str) -> str:
+    """Return the text of a cell for a page, where its `MARK` stays on the line of the last word."""
+    return typeset_numbers(text).replace(f" {MARK}", f"\N{NO-BREAK SPACE}{MARK}")
 
 
 def _html_class(name: str) -> str:

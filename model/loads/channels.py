@@ -332,15 +332,14 @@ def stack_outputs(designs: Sequence[LinearOutputs]) -> LinearOutputs:
 
 def channel_response(outputs: LinearOutputs, response: Response) -> ChannelResponse:
     """Return the channels of a response, phases kept."""
-    # With a lag, the rows are slow to form, and the coherent and incoherent parts both need them.
-    rows = None if outputs.lag is None else channel_rows(outputs, response)
+    dynamic = DynamicChannels(outputs, response)
     return ChannelResponse(
         names=outputs.names,
         units=outputs.units,
-        transfer=channel_transfer(outputs, response, rows),
+        transfer=_transfer(outputs, response, dynamic),
         headings=len(response.excitation.heading),
         mean=channel_mean(outputs, response),
-        incoherent=incoherent_spectra(outputs, response, rows),
+        incoherent=_incoherent_spectra(outputs, response, dynamic),
         nonlinearity=channel_nonlinearity(outputs, response),
     )
 
@@ -401,10 +400,31 @@ def _dynamic_parts(
             yield force.dofs, channels, force.dynamic(rows, omega), scale
 
 
-def dynamic_channels(outputs: LinearOutputs, response: Response) -> list[int]:
-    """Return the indices of the channels to which a force adds a function of frequency."""
-    forces = (force for force in outputs.force_channels(response) if force.dynamic is not None)
-    return sorted({k for force in forces for k in force.among(outputs.names)[0]})
+class DynamicChannels:
+    """The d channels that are not polynomials in the frequency, and so need their `channel_rows`.
+
+    These are all channels if the turbine has a lag, and otherwise those to which a force adds a
+    function of frequency. The others are computed much faster from their real coefficients.
+    """
+
+    def __init__(self, outputs: LinearOutputs, response: Response) -> None:
+        forces = (force for force in outputs.force_channels(response) if force.dynamic is not None)
+        of_forces = {k for force in forces for k in force.among(outputs.names)[0]}
+        self.all = outputs.lag is not None
+        self.index = [k for k in range(len(outputs.names)) if self.all or k in of_forces]
+        selected = outputs.select([outputs.names[k] for k in self.index])
+        self._rows = np.ascontiguousarray(channel_rows(selected, response))
+        self._response = response
+
+    def by_motion(self) -> np.ndarray:
+        """Return the part (..., d, r, n) of the transfer functions that the motions cause."""
+        motion = np.moveaxis(self._response.motion, -1, -3).copy()
+        return np.moveaxis(self._rows @ motion, -3, -1)
+
+    def incoherent(self) -> np.ndarray:
+        """Return the spectra (..., n, d) for the incoherent part of the motions."""
+        product = self._rows @ self._response.incoherent
+        return np.einsum("...ci,...ci->...c", as_real(product), as_real(self._rows))
 
 
 def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:
@@ -413,22 +433,20 @@ def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:
     return np.broadcast_to(mean, (*response.offset.shape[:-1], len(outputs.names)))
 
 
-def channel_transfer(
-    outputs: LinearOutputs, response: Response, rows: np.ndarray | None = None
-) -> np.ndarray:
-    """Return the transfer functions (..., c, r, n) of channels to the inputs of a response.
+def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the transfer functions (..., c, r, n) of channels to the inputs of a response."""
+    return _transfer(outputs, response, DynamicChannels(outputs, response))
 
-    The `channel_rows` save time if they are at hand.
-    """
-    outputs = about_mean(outputs, response)
+
+def _transfer(outputs: LinearOutputs, response: Response, dynamic: DynamicChannels) -> np.ndarray:
     motion, omega = response.motion, response.excitation.omega
-    out = _by_motion(outputs, motion, omega) if rows is None else _product(rows, motion)
-    for dofs, channels, dynamic, scale in _dynamic_parts(outputs, response, omega):
-        by_motion, by_waves = np.split(dynamic, [len(dofs)], axis=-2)
-        if rows is None:
-            moving = reindex(motion, response.dofs, dofs, -3)
-            out[..., channels, :, :] += _product(np.moveaxis(by_motion, -1, -3), moving)
-            out[..., channels, :, :] *= scale[..., None, None]
+    if dynamic.all:
+        out = dynamic.by_motion()
+    else:
+        out = _polynomial_product(about_mean(outputs, response), motion, omega)
+        out[..., dynamic.index, :, :] = dynamic.by_motion()
+    for dofs, channels, part, scale in _dynamic_parts(outputs, response, omega):
+        by_waves = part[..., len(dofs) :, :]
         out[..., channels, : by_waves.shape[-2], :] += scale[..., None, None] * by_waves
     m = len(response.excitation.heading)
     out[..., m:, :] += outputs.to_wind(response.excitation, motion.shape[-2] - m)
@@ -437,42 +455,33 @@ def channel_transfer(
     return out
 
 
-def _product(rows: np.ndarray, motion: np.ndarray) -> np.ndarray:
-    """Return the product (..., c, r, n) of rows (..., n, c, q) and motions (..., q, r, n)."""
-    return np.moveaxis(rows @ np.moveaxis(motion, -1, -3).copy(), -3, -1)
-
-
-def _by_motion(outputs: LinearOutputs, motion: np.ndarray, omega: np.ndarray) -> np.ndarray:
-    """Return the channels (..., c, r, n) of motions (..., q, r, n), less the `_dynamic_parts`."""
+def _polynomial_product(
+    outputs: LinearOutputs, motion: np.ndarray, omega: np.ndarray
+) -> np.ndarray:
+    """Return (P + iω V - ω² A) x (..., c, r, n) for motions x (..., q, r, n)."""
     shape = (*motion.shape[:-3], len(outputs.names), *motion.shape[-2:])
     rates = (outputs.velocity, 1j * omega), (outputs.acceleration, -(omega**2))
     used = [(outputs.position, 1.0), *(pair for pair in rates if np.any(pair[0]))]
     rows = np.concatenate(np.broadcast_arrays(*(rows for rows, _ in used)), axis=-1)
     motions = np.concatenate([factor * motion for _, factor in used], axis=-3)
-    out = real_product(rows, motions.reshape(*motions.shape[:-2], -1)).reshape(shape)
-    if outputs.lag is not None:
-        lagged = outputs.lag(omega) @ np.moveaxis(motion, -1, -3).copy()
-        out += np.moveaxis(outputs.of_turbine(lagged), -3, -1)
-    return out
+    return real_product(rows, motions.reshape(*motions.shape[:-2], -1)).reshape(shape)
 
 
-def incoherent_spectra(
-    outputs: LinearOutputs, response: Response, rows: np.ndarray | None = None
+def _incoherent_spectra(
+    outputs: LinearOutputs, response: Response, dynamic: DynamicChannels
 ) -> np.ndarray:
     """Return the spectra (..., n, c) of the channels for the incoherent part of the motions.
 
     A channel Σ (iω)ᵏ Rₖ x has the spectrum Σ ωʲ⁺ᵏ Rⱼ Re{iʲ⁻ᵏ S} Rₖᵀ, where S is that of x. Terms
     with an even k - j need only the real part of S, which is symmetric, and the others only the
-    imaginary part, which is antisymmetric. The upper triangle therefore suffices. Channels with a
-    lag need the `channel_rows`, which may be given.
+    imaginary part, which is antisymmetric. The upper triangle therefore suffices.
     """
     spectra, omega = response.incoherent, response.excitation.omega[:, None]
     out = np.zeros((*spectra.shape[:-2], len(outputs.names)))
     if not np.any(spectra):
         return out
-    if outputs.lag is not None:
-        rows = channel_rows(outputs, response) if rows is None else rows
-        return incoherent_by_rows(rows, response)
+    if dynamic.all:
+        return dynamic.incoherent()
     i, m = np.triu_indices(spectra.shape[-1])
     upper = spectra[..., i, m]
     parts = upper.real.astype(float), upper.imag.astype(float)
@@ -483,16 +492,9 @@ def incoherent_spectra(
         used = np.atleast_2d(pairs.any(axis=-1)).any(axis=0)
         factor = (1, 2, -2)[k - j] * omega ** (j + k)
         out[..., used] += factor * (parts[(k - j) % 2] @ pairs[..., used, :].mT)
-    if dynamic := dynamic_channels(outputs, response):
-        selected = outputs.select([outputs.names[k] for k in dynamic])
-        out[..., dynamic] = incoherent_by_rows(channel_rows(selected, response), response)
+    if dynamic.index:
+        out[..., dynamic.index] = dynamic.incoherent()
     return out
-
-
-def incoherent_by_rows(rows: np.ndarray, response: Response) -> np.ndarray:
-    """Return the `incoherent_spectra` of `channel_rows`, with any dependence on frequency."""
-    rows = np.ascontiguousarray(rows)
-    return np.einsum("...ci,...ci->...c", as_real(rows @ response.incoherent), as_real(rows))
 
 
 def channel_elevation(outputs: LinearOutputs, spectra: Excitation) -> np.ndarray:

@@ -10,15 +10,7 @@ from numpy.typing import ArrayLike
 
 from model.dynamics.motion import as_real
 from model.frequencies import integration_weights
-from model.loads.channels import (
-    LinearOutputs,
-    about_mean,
-    channel_rows,
-    channel_transfer,
-    dynamic_channels,
-    incoherent_by_rows,
-    incoherent_spectra,
-)
+from model.loads.channels import DynamicChannels, LinearOutputs, about_mean, channel_transfer
 from model.loads.fatigue import (
     ORDERS,
     SECONDS_PER_YEAR,
@@ -73,8 +65,9 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     not.
     """
     omega, spectra = response.excitation.omega, response.incoherent
-    if outputs.lag is not None:
-        return _orders(omega) @ incoherent_spectra(outputs, response)
+    dynamic = DynamicChannels(outputs, response)
+    if dynamic.all:
+        return _orders(omega) @ dynamic.incoherent()
     outputs = about_mean(outputs, response)
     powers = integration_weights(omega) * omega ** np.arange(ORDERS[-1] + 5)[:, None]
     flat = spectra.reshape(*spectra.shape[:-2], -1)
@@ -90,10 +83,8 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     rows = rows[..., None, :, :]
     out = np.einsum("...ci,...ci->...c", rows @ of_rates, rows)
     out /= (2 * np.pi) ** np.array(ORDERS)[:, None]
-    if dynamic := dynamic_channels(outputs, response):
-        selected = outputs.select([outputs.names[k] for k in dynamic])
-        rows = channel_rows(selected, response)
-        out[..., dynamic] = _orders(omega) @ incoherent_by_rows(rows, response)
+    if dynamic.index:
+        out[..., dynamic.index] = _orders(omega) @ dynamic.incoherent()
     return out
 
 

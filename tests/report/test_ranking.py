@@ -92,4 +92,4 @@ def test_details_and_the_report_have_everything(long_document):
     text = to_text(long_document, details=True)
     assert all(word in text for word in ("case99", "A remark.", "More.", "12.346", "z" * 39))
     sections = [Section("S", long_document.summary)]
-    assert "case90 ▲" in to_html(replace(long_document, sections=sections), {}, {})
+    assert "case90\xa0▲" in to_html(replace(long_document, sections=sections), {}, {})
