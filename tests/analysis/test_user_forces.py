@@ -1,6 +1,7 @@
 """The examples of docs/how-to/extending.md, against the built-in drag and against closed forms."""
 
 import re
+from contextlib import chdir
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
@@ -17,9 +18,10 @@ PAGE = Path(__file__).parents[2] / "docs" / "how-to" / "extending.md"
 
 
 @pytest.fixture(scope="module")
-def page(oc4_folder):
+def page(oc4_folder, tmp_path_factory):
     code = "".join(re.findall(r"^```python\n(.*?)^```", PAGE.read_text("utf-8"), re.M | re.S))
-    exec(code.replace("my_study", oc4_folder.as_posix()), names := {})
+    with chdir(tmp_path_factory.mktemp("extending")):  # an example saves a figure
+        exec(code.replace("my_study", oc4_folder.as_posix()), names := {})
     return SimpleNamespace(**names)
 
 
