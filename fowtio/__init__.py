@@ -59,27 +59,18 @@ def __dir__() -> list[str]:
 
 
 def _check_model_package() -> None:
-    """Raise ImportError if another package named `model` hides that of fowtio."""
+    """Raise ImportError if another module named `model` hides the physics of fowtio."""
     spec = importlib.util.find_spec("model")
-    ours = Path(__file__).resolve().parent.parent / "model" / "__init__.py"
+    expected = Path(__file__).parent.parent / "model" / "__init__.py"
     if spec is None or spec.origin is None:
-        raise ImportError("fowtio's package 'model' is not installed; install fowtio again")
-    found = Path(spec.origin).resolve()
-    if found != ours and not (found.parent / "conventions.py").is_file():
+        raise ImportError(f"fowtio's package {expected.parent} is missing; install fowtio again")
+    origin = Path(spec.origin)
+    if origin.resolve() != expected.resolve():
+        other = origin.parent if origin.name == "__init__.py" else origin
         raise ImportError(
-            f"a foreign module named 'model' ({found}) hides fowtio's own; run from another folder"
-            " or rename that module"
+            f"{other} collides with fowtio's own package 'model', because Python imports only one "
+            f"module of that name. Rename it, for example to my_{other.name}."
         )
 
 
-def _keep_freed_memory() -> None:
-    """Let glibc reuse the memory of large arrays, which otherwise costs a page fault per 4 kB.
-
-    It serves blocks from its heap up to the size of the largest one that was freed (mallopt(3),
-    M_MMAP_THRESHOLD). The pages of this block are never touched.
-    """
-    bytes(31 * 2**20)
-
-
 _check_model_package()
-_keep_freed_memory()

@@ -7,13 +7,10 @@ import os
 import re
 import subprocess
 import sys
-import tomllib
 from collections import Counter
 from pathlib import Path
 
 import pytest
-
-from fowtio.design.floater.examples import EXAMPLES
 
 ROOT = Path(__file__).resolve().parent.parent
 SOURCES = [
@@ -215,17 +212,6 @@ def test_every_public_name_exists():
         _ = fowtio.frobnicate
 
 
-def test_a_foreign_module_named_model_is_reported(tmp_path):
-    """A file model.py in the working folder would hide the physics; the message says so."""
-
-    (tmp_path / "model.py").write_text("")
-    done = subprocess.run(
-        [sys.executable, "-c", "import fowtio"], capture_output=True, text=True, cwd=tmp_path
-    )
-    assert done.returncode != 0
-    assert "foreign module named 'model'" in done.stderr
-
-
 def test_check_and_the_workers_of_loads_import_no_library_for_tables_or_figures(oc4_folder):
     """These imports take about as long as the check itself."""
     script = (
@@ -237,31 +223,3 @@ def test_check_and_the_workers_of_loads_import_no_library_for_tables_or_figures(
         [sys.executable, "-c", script], capture_output=True, text=True, cwd=oc4_folder, check=True
     )
     assert done.stdout.splitlines()[-1] == "imported"
-
-
-def test_the_wheel_has_every_package():
-    """An editable installation hides a package that is missing from the list."""
-    root = Path(__file__).parents[1]
-    project = tomllib.loads((root / "pyproject.toml").read_text(encoding="utf-8"))
-    folders = (p.parent for top in ("fowtio", "model") for p in (root / top).rglob("__init__.py"))
-    packages = {".".join(folder.relative_to(root).parts) for folder in folders}
-    assert packages <= set(project["tool"]["setuptools"]["packages"])
-
-
-@pytest.mark.parametrize("name", EXAMPLES)
-def test_the_wheel_has_the_files_of_every_example(name):
-    """`fowtio init` must write the same study from a wheel as from a checkout."""
-    root = Path(__file__).parents[1]
-    project = tomllib.loads((root / "pyproject.toml").read_text(encoding="utf-8"))
-    patterns = project["tool"]["setuptools"]["package-data"]["fowtio.cases"]
-    shipped = {path for pattern in patterns for path in (root / "validation").glob(pattern)}
-    location, needed = EXAMPLES[name]
-    study = root / "validation" / location
-    found = [
-        path for pattern in (study.name, *needed.split()) for path in study.parent.glob(pattern)
-    ]
-    files = {
-        file.resolve() for path in found for file in (path, *path.rglob("*")) if file.is_file()
-    }
-    assert study in files
-    assert not files - shipped

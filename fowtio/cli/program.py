@@ -2,6 +2,7 @@
 
 import atexit
 import gc
+import os
 import signal
 import sys
 import threading
@@ -99,6 +100,7 @@ def main() -> None:
     """
     accept_any_encoding()
     _defer_garbage_collection()
+    _keep_freed_memory()
     try:
         with _cleaning_up_on_termination():
             app()
@@ -138,6 +140,20 @@ def _defer_garbage_collection() -> None:
     """
     gc.set_threshold(50_000, 2, 5)
     atexit.register(gc.freeze)
+
+
+def _keep_freed_memory() -> None:
+    """Let glibc reuse the memory of large arrays, which otherwise costs a page fault per 4 kB.
+
+    This changes the allocator of the whole process, so only the command line may do it.
+    """
+    size = 31 * 2**20
+    # glibc serves blocks from its heap up to the size of the largest one that was freed; see
+    # M_MMAP_THRESHOLD in mallopt(3). The pages of this block are never touched.
+    bytes(size)
+    # The workers of --jobs read the same thresholds when they start.
+    os.environ.setdefault("MALLOC_MMAP_THRESHOLD_", str(size))
+    os.environ.setdefault("MALLOC_TRIM_THRESHOLD_", str(2 * size))
 
 
 def _after_interruption(arguments: list[str]) -> str:
