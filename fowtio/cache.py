@@ -28,6 +28,7 @@ import scipy
 
 from fowtio.atomic import remove_file, write_file
 from fowtio.errors import OutputError
+from model.reuse import read_only
 from model.values import fingerprint
 
 T = TypeVar("T")
@@ -73,12 +74,15 @@ def input_key(*inputs: object) -> str | None:
 
 
 def kept(kind: str, key: str | None, compute: Callable[[], T], count: int) -> T:
-    """Return a value from the last `count` of its kind in this process, or else compute it."""
+    """Return a value from the last `count` of its kind in this process, or else compute it.
+
+    Its arrays are read-only, also without a key, so that reuse never changes what a script does.
+    """
     if key is None:
-        return compute()
+        return read_only(compute())
     known = _kept[kind]
     if (value := known.pop(key, None)) is None:
-        value = compute()
+        value = read_only(compute())
     known[key] = value
     for old in list(known)[:-count]:
         known.pop(old, None)
@@ -103,7 +107,7 @@ def stored(kind: str, key: str | None, compute: Callable[[], T], count: int = 8)
             _write(path, value)
         return value
 
-    return compute() if key is None else kept(kind, key, from_file, count)
+    return kept(kind, key, compute if key is None else from_file, count)
 
 
 def forget() -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -12,6 +11,7 @@ from scipy.linalg import block_diag, matrix_balance, schur
 
 from model.conventions import freeze
 from model.describe import brief_repr
+from model.reuse import cached_property
 
 _CHUNK = 100_000  # complex states that are solved at a time; they fit the processor's cache
 

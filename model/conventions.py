@@ -8,11 +8,12 @@ counter-clockwise seen from above. At phase 0 a wave crest is at the origin.
 
 from __future__ import annotations
 
-from functools import cache
 from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
+
+from model.reuse import shared_results
 
 PLATFORM_DOFS = ("surge", "sway", "heave", "roll", "pitch", "yaw")
 TOWER_FORE_AFT = "tower_fa1"
@@ -299,7 +300,7 @@ def move_force(force: ArrayLike, offset: ArrayLike) -> NDArray:
     return f
 
 
-@cache
+@shared_results(128)
 def platform_indices(dofs: tuple[str, ...]) -> tuple[np.ndarray, np.ndarray]:
     """Return the indices of the platform motions among degrees of freedom and among themselves."""
     kept = np.flatnonzero(np.isin(PLATFORM_DOFS, dofs))

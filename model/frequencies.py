@@ -14,11 +14,13 @@ L. N. Trefethen and J. A. C. Weideman, The exponentially convergent trapezoidal 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import lru_cache, wraps
+from functools import wraps
 from typing import Any, NamedTuple, TypeVar
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
+
+from model.reuse import read_only, shared_results
 
 T = TypeVar("T")
 
@@ -150,7 +152,7 @@ def cached_by_grid(method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArra
     def cached(self: Any, omega: NDArray) -> T:
         name = f"_{method.__name__}_{'grids' if len(omega) >= _FEW else 'points'}"
         known, key = vars(self).setdefault(name, {}), omega.tobytes()
-        known[key] = known.pop(key) if key in known else method(self, omega)
+        known[key] = known.pop(key) if key in known else read_only(method(self, omega.copy()))
         if len(known) > _CACHED_GRIDS:
             del known[next(iter(known))]
         return known[key]
@@ -183,7 +185,7 @@ def integration_weights(omega: NDArray) -> NDArray:
     return _weights(omega.tobytes(), omega.dtype.str)
 
 
-@lru_cache(maxsize=64)  # one grid serves thousands of integrals
+@shared_results(64)  # one grid serves thousands of integrals
 def _weights(frequencies: bytes, kind: str) -> NDArray:
     omega = np.frombuffer(frequencies, kind)
     step = np.diff(omega)
@@ -195,7 +197,6 @@ def _weights(frequencies: bytes, kind: str) -> NDArray:
         smooth = four.max(axis=0) < _SMOOTH * four.min(axis=0)
         slope = (7 * (four[1] + four[2]) - four[0] - four[3]) / 12
         out[2:-2] = np.where(smooth, slope, out[2:-2])
-    out.flags.writeable = False
     return out
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 
 from fowtio.analysis.load_case import SAME_SPEED, LoadCase, point_label
 from fowtio.analysis.model import Model
@@ -14,6 +13,7 @@ from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.mooring.system import MooringState
+from model.reuse import cached_property
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from functools import lru_cache
 
 import numpy as np
 
@@ -14,6 +13,7 @@ from model.hull.stress import POINTS, stress_channels
 from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, join_outputs
 from model.loads.members import MemberLoads
 from model.loads.statistics import Statistics, join
+from model.reuse import shared_results
 
 _CHUNK = 6 * POINTS  # channels; each takes a megabyte in turbulent wind
 
@@ -38,7 +38,7 @@ def member_stresses(result: LoadCaseResult) -> Statistics | None:
     return join(parts)
 
 
-@lru_cache(maxsize=1)  # load cases are solved one operating point after another
+@shared_results(1)  # load cases are solved one operating point after another
 def _stress_outputs(point: OperatingPoint, drag: str) -> LinearOutputs | None:
     assert point.system.hull is not None
     loads, names, factors = stress_channels(point.system.hull.modes.hull.frame)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, fields, replace
-from functools import cached_property
 from typing import TYPE_CHECKING, Any, Protocol
 
 import numpy as np
@@ -30,6 +29,7 @@ from model.hydro.member_qtf import DriftMembers
 from model.hydro.qtf import QTF
 from model.loads.sections import ExtraOutputs
 from model.mooring.system import MooringSystem
+from model.reuse import cached_property, read_only
 from model.turbine.aero.aerodynamics import Aerodynamics, Parked
 from model.turbine.aero.performance import RotorTable
 from model.turbine.control.controller import RotorController, rosco_gains
@@ -254,6 +254,7 @@ class Model:
             zero = np.zeros((2, len(self.hydro.omega), len(PLATFORM_DOFS)), dtype=complex)
             hydro = replace(self.hydro, heading=np.array([-np.pi, np.pi]), excitation=zero)
             object.__setattr__(self, "hydro", hydro)
+        read_only(self)  # all results of this model share its arrays
 
     def _problems(self) -> Iterator[str]:
         """Yield what is missing, not a number or without effect."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, fields, replace
-from functools import cached_property
 
 import numpy as np
 
@@ -41,6 +40,7 @@ from model.loads.channels import (
 from model.loads.members import MemberLoads
 from model.loads.rotating import RotatingLoads, rotating_loads
 from model.loads.sections import with_extras
+from model.reuse import cached_property
 from model.system.assemble import (
     MeanPosition,
     Modes,

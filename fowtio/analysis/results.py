@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from functools import cached_property
 
 import numpy as np
 
@@ -25,6 +24,7 @@ from model.loads.channels import (
 from model.loads.line_tension import CableLoads, cable_loads
 from model.loads.statistics import Statistics, channel_spectra, stack
 from model.mooring.system import MooringState, mooring_state
+from model.reuse import cached_property
 from model.system.assemble import to_platform
 from model.system.closed_loop import RotorSimulation
 from model.system.response import Response

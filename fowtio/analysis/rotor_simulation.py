@@ -32,6 +32,7 @@ from model.loads.fatigue import STEEL_EXPONENT
 from model.loads.rotating import RotatingLoads
 from model.loads.statistics import ESTIMATES, statistics
 from model.mooring.channels import is_tension
+from model.reuse import read_only
 from model.system.closed_loop import RotorSimulation, replicates, solve_closed_loop, summarise
 from model.system.response import Response, solve
 from model.turbine.control.closed_loop import Sample
@@ -66,7 +67,7 @@ class RotorSimulator:
             return self.simulate(seas)
         key = sea.significant_height, sea.peak_period, self.settings
         if key not in self.point.simulations:
-            self.point.simulations[key] = self.simulate([sea])
+            self.point.simulations[key] = read_only(self.simulate([sea]))
         return self.point.simulations[key]
 
     def reference_sea(self, seas: Sequence[SeaState]) -> SeaState | None:

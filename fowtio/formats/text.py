@@ -6,12 +6,13 @@ import glob
 import os
 import re
 from collections.abc import Callable, Sequence
-from functools import lru_cache, wraps
+from functools import wraps
 from pathlib import Path, PureWindowsPath
 
 import numpy as np
 
 from fowtio.errors import FormatError
+from model.reuse import shared_results
 
 # No quantity of an input file is larger in SI units; products of a few remain finite.
 LARGEST = 1e100
@@ -43,10 +44,10 @@ def read_bytes(path: str | Path) -> bytes:
 def once_per_file(read: Callable) -> Callable:
     """Decorate a reader so that it parses a file once, as long as the file's bytes are the same.
 
-    Several decks of a study name the same files. What the reader returns must not be changed.
+    Several decks of a study name the same files. The arrays that it returns are read-only.
     """
 
-    @lru_cache(maxsize=32)
+    @shared_results(32)
     def parsed(path: Path, contents: bytes, *args, **options):
         return read(path, *args, **options)
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 from typing import NamedTuple
 
 import numpy as np
@@ -21,6 +20,7 @@ from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.loads.resultants import BASE_MOMENT, directional_dels
 from model.loads.statistics import Statistics, stack
+from model.reuse import cached_property
 
 MAX_REASONS = 10  # in one message
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from functools import cached_property
 from html import escape
 from typing import TYPE_CHECKING
 
@@ -18,6 +17,7 @@ from fowtio.report.chart import Chart
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
 from fowtio.results.tables import has_wind, main_headings
 from model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics
+from model.reuse import cached_property
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 from pathlib import Path
 
 import numpy as np
@@ -38,6 +37,7 @@ from model.environment.metocean.bins import binned_states
 from model.environment.sea import SeaState, shortest_period
 from model.hydro.drag.linearisation import DRAG_MODELS
 from model.loads.sn_curves import ENVIRONMENTS
+from model.reuse import cached_property
 from model.sizing.quantities import LIFE, check_name, level_of
 from model.sizing.space import DIMENSIONS, DesignVariable
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cached_property
 from itertools import compress, pairwise
 from pathlib import Path
 from typing import Any
@@ -66,6 +65,7 @@ from model.dynamics.settings import DEL_METHODS, MINIMUM_COUNTS, Settings
 from model.hydro.coefficients import LOW_FREQUENCY
 from model.hydro.drag.linearisation import DRAG_MODELS
 from model.loads.sections import ExtraOutputs
+from model.reuse import cached_property
 from model.turbine.linearisation.table import TurbineTable
 from model.turbine.structure.blade import BLADE_DOFS
 from model.turbine.structure.tower import TOWER_MODES

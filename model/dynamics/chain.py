@@ -12,11 +12,12 @@ A. Svizhenko et al., Journal of Applied Physics 91 (2002) 2343, doi:10.1063/1.14
 
 from __future__ import annotations
 
-from functools import cached_property
 from itertools import pairwise
 
 import numpy as np
 from scipy.sparse.csgraph import shortest_path
+
+from model.reuse import cached_property
 
 
 def levels(coupled: np.ndarray) -> np.ndarray:

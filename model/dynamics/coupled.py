@@ -12,7 +12,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 
@@ -35,6 +34,7 @@ from model.dynamics.solve import (
     solution_fields,
     total_terms,
 )
+from model.reuse import cached_property
 
 
 @dataclass(frozen=True, eq=False)

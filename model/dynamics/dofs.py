@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import lru_cache
 from itertools import groupby, product
 from typing import Protocol
 
@@ -16,6 +15,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from model.conventions import PLATFORM_DOFS, point_motion
+from model.reuse import shared_results
 
 Dofs = tuple[str, ...]
 
@@ -113,7 +113,7 @@ def unit_platform_forces(dofs: Sequence[str]) -> np.ndarray:
     return reindex(np.eye(len(PLATFORM_DOFS)), PLATFORM_DOFS, tuple(dofs), 0)
 
 
-@lru_cache(maxsize=256)
+@shared_results(256)
 def _runs(source: Dofs, target: Dofs) -> list[tuple[slice, slice]]:
     """Return the slices of source and target in which both have the same DOFs in a row."""
     shifts = [source.index(dof) - k if dof in source else None for k, dof in enumerate(target)]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from functools import cached_property, partial
+from functools import partial
 
 import numpy as np
 from scipy.linalg import eig, eigh
@@ -13,6 +13,7 @@ from scipy.optimize import linear_sum_assignment
 from model.describe import brief_repr
 from model.dynamics.dofs import Dofs
 from model.dynamics.motion import polynomial
+from model.reuse import cached_property
 
 DRIFT = 2 * np.pi / 3600  # rad/s; a slower motion is unrestrained
 FREQUENCY_RTOL = 1e-8  # between a mode and the frequency of its matrices

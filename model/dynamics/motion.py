@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import ArrayLike
 
 from model.describe import brief_repr
 from model.dynamics.dofs import Dofs, reindex
+from model.reuse import cached_property
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

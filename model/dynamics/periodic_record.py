@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 import scipy.fft
@@ -12,6 +11,7 @@ from numpy.typing import NDArray
 from model import fourier
 from model.dynamics.excitation import Excitation, calm
 from model.interpolation import interpolate
+from model.reuse import cached_property
 
 FORCE_STEP = 0.25  # s at full scale, for nonlinear forces; it resolves the first tower modes
 _GRID_RATIO = 1.005  # of neighbouring frequencies, between which linear terms are interpolated

@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 from typing import Any, Self
 
 import numpy as np
@@ -21,6 +20,7 @@ from model.dynamics.iteration import Convergence, Iterate, converge
 from model.dynamics.motion import Motion, as_real
 from model.dynamics.settings import Settings
 from model.frequencies import integration_weights
+from model.reuse import cached_property
 
 CHUNK = 4096  # load cases times frequencies that are solved together; they fit the CPU cache
 

@@ -18,7 +18,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from functools import cached_property, lru_cache
 
 import numpy as np
 import scipy
@@ -27,6 +26,7 @@ from numpy.typing import ArrayLike, NDArray
 from model.conventions import freeze
 from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
 from model.frequencies import band_edges, midpoints
+from model.reuse import cached_property, shared_results
 
 _HARMONICS = 2  # of the blade-passing frequency
 _PARTS = 8  # of a frequency band
@@ -137,7 +137,7 @@ class ParkedSensitivity:
         return out * [np.interp(rate, np.log(_REST_RATES), weight) for weight in self._table]
 
 
-@lru_cache(maxsize=256)  # with its tables of modes
+@shared_results(256)  # with its tables of modes
 def rotor_sensitivity(
     diameter: float, blades: int, rotor_speed: float, mean_speed: float
 ) -> RotorSensitivity:
@@ -282,7 +282,7 @@ class _ModeTable:
         return np.interp(np.log(rate), np.log(_RATES), self.values[:, abs(order)])
 
 
-@lru_cache(maxsize=8)  # all weights of one rotor use them
+@shared_results(8)  # all weights of one rotor use them
 def _coherence_modes(radius: tuple[float, ...], orders: int) -> NDArray:
     """Return the azimuthal modes (rate, order, r r) of the coherence between pairs of radii [m]."""
     theta = (np.arange(_ANGLES) + 0.5) * np.pi / _ANGLES

@@ -8,7 +8,7 @@ P. S. Veers, Three-dimensional wind simulation, SAND88-0152, 1988.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property, partial
+from functools import partial
 
 import numpy as np
 import scipy
@@ -19,6 +19,7 @@ from model.conventions import freeze
 from model.describe import brief_repr
 from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
 from model.environment.wind_grid import WindGrid
+from model.reuse import cached_property
 
 _RATES_PER_OCTAVE = 5  # at which the coherence is factorised; the nearest errs by at most 7 %
 

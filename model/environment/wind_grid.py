@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 import scipy
 from numpy.typing import NDArray
 
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
+from model.reuse import cached_property
 
 CLEARANCE = 30.0  # m; width of the field on each side of the rotor, for sway and roll
 STEP = 0.1  # s at full scale

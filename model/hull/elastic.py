@@ -32,6 +32,7 @@ from model.hull.strips import hydrostatic_elements, wave_elements
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.strip.members import Members
 from model.mooring.system import MooringSystem, mooring_state
+from model.reuse import read_only
 
 DEFAULT_MODES = 15  # resolves the first six modes of a semisubmersible within 1 %
 COMPONENTS = ("FKxe", "FKye", "FKze", "MKxe", "MKye", "MKze")
@@ -101,7 +102,7 @@ class ElasticHull:
         """Return the modes in some water and moorings; those of the last call are kept."""
         known = vars(self).get("_modes")
         if known is None or known.hydro is not hydro or known.mooring is not mooring:
-            known = vars(self)["_modes"] = HullModes(self, hydro, mooring)
+            known = vars(self)["_modes"] = read_only(HullModes(self, hydro, mooring))
         return known
 
 

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import cached_property
 from itertools import pairwise
 
 import numpy as np
@@ -24,6 +23,7 @@ from model.conventions import point_motion
 from model.describe import brief_repr
 from model.dynamics.rigid_body import RigidBody
 from model.hull.sections import BeamSection
+from model.reuse import cached_property, read_only
 
 _NODES, _WEIGHTS = np.polynomial.legendre.leggauss(4)  # exact for the mass of cubic shapes
 _ALONG = (_NODES + 1) / 2
@@ -248,7 +248,7 @@ class FrameMesh:
             from_axis = rigid_motion(points - self.points(element, xi)) @ self.turn[element].mT
             shapes = from_axis @ self.shapes(element, xi)[0]
             at_node = np.abs(xi - 0.5) > 0.5 - _AT_NODE
-            self._samplings[key] = element, at_node.astype(int), shapes
+            self._samplings[key] = read_only((element, at_node.astype(int), shapes))
         return self._samplings[key]
 
     @cached_property

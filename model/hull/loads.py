@@ -8,7 +8,6 @@ them. The stiffness that a mean load gives a member is neglected, as in SubDyn.
 from __future__ import annotations
 
 from dataclasses import replace
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
@@ -23,6 +22,7 @@ from model.hydro.coefficients import infinite_added_mass
 from model.hydro.forces import PotentialFlow
 from model.hydro.morison import wave_force_on
 from model.mooring.system import mooring_state
+from model.reuse import cached_property, read_only
 
 _GRID = np.repeat([0.02, 1e-3], 3)  # m, rad; the lines are extrapolated by half of this at most
 _UP = np.array([0.0, 0.0, 1.0])
@@ -145,7 +145,7 @@ class HullLoads(Force):
         nodes[:, :6] = np.rint(position[:, :6] / _GRID) * _GRID + 0.0
         for node in nodes:
             if node.tobytes() not in self._lines:
-                self._lines[node.tobytes()] = self._of_lines(node)
+                self._lines[node.tobytes()] = read_only(self._of_lines(node))
         force, stiffness = map(
             np.array, zip(*(self._lines[n.tobytes()] for n in nodes), strict=True)
         )

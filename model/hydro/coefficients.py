@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, fields, replace
-from functools import cached_property
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -18,6 +17,7 @@ from model.hydro.interpolation import at_heading, heading_error, wave_phase, wit
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
 from model.hydro.scales import largest_of_kind
 from model.interpolation import interpolate
+from model.reuse import cached_property
 
 LOW_FREQUENCY = ("hold", "hydrostatic")
 _FADE = 1 / 30  # of the highest frequency, within which the slope of the excitation fades beyond it

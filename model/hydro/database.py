@@ -19,13 +19,13 @@ are at equal s too.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.interpolate import BSpline, make_interp_spline
 
 from model.conventions import MIRROR_XZ, frozen, turn_about_z
+from model.reuse import cached_property
 
 # row and column, which of the five numbers, and its sign
 _INDICES = (

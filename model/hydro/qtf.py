@@ -8,7 +8,6 @@ frequencies b and ω + ω' take the place of b* and ω - ω'.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
@@ -18,6 +17,7 @@ from model.describe import brief_repr
 from model.hydro.interpolation import at_heading, within_headings
 from model.hydro.scales import largest_of_kind
 from model.interpolation import interpolate
+from model.reuse import cached_property
 
 RELATIVE_STEP = 1 / 64  # `QTF.step` over the frequency scale of the hull; 0.01 rad/s for OC4
 _NOISE = 1e-4  # of the largest force or moment; what is below is zero by symmetry

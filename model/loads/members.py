@@ -13,7 +13,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
@@ -28,6 +27,7 @@ from model.hydro.drag.forces import DragCoefficients
 from model.hydro.drag.linearisation import linear_drag_model
 from model.loads.channels import LinearOutputs, make_outputs
 from model.mooring.system import fairlead_forces
+from model.reuse import cached_property
 from model.system.assemble import SHAPE_LEVER, MeanPosition, System
 from model.system.response import Response, platform_drag
 

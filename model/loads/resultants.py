@@ -11,8 +11,6 @@ of the response dominates.
 
 from __future__ import annotations
 
-from functools import cache
-
 import numpy as np
 from numpy.typing import ArrayLike
 
@@ -21,6 +19,7 @@ from model.hydro.drag.elements import major_angle
 from model.loads.channels import LinearOutputs, join_outputs
 from model.loads.fatigue import damage_equivalent_load, moments_around, range_distribution
 from model.loads.lifetime import combined
+from model.reuse import shared_results
 
 OFFSET, HEEL, NACELLE_ACCELERATION = "PtfmOffset", "PtfmHeel", "NcIMUTAxys"
 BASE_SHEAR, BASE_MOMENT = "TwrBsFxyt", "TwrBsMxyt"
@@ -140,7 +139,7 @@ def projection_names(vector: str) -> list[str]:
     return [*COMPONENTS[vector], *(f"{vector} at {angle} deg" for angle in _SAMPLED[2:])]
 
 
-@cache
+@shared_results(128)
 def _monomials(degrees: tuple[int, ...] | range, order: int) -> np.ndarray:
     """Return cosⁿ⁻ᵏ θ sinᵏ θ (p, n + 1) of the order n at p angles."""
     angle, k = np.radians(degrees)[:, None], np.arange(order + 1)

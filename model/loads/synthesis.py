@@ -16,7 +16,6 @@ method", Probabilistic Engineering Mechanics 6 (1991), 96-108.
 from __future__ import annotations
 
 import math
-from functools import cache
 from itertools import accumulate
 
 import numpy as np
@@ -31,6 +30,7 @@ from model.loads.fatigue import (
     stress_moments,
 )
 from model.loads.periodic import Harmonics, refine_peaks
+from model.reuse import shared_results
 from model.turbine.control.cycles import record_damage
 
 SAMPLES, SAMPLES_HIGH_EXPONENT = 2**12, 2**14  # for 1 % at m = 4 and 2 % at m = 10
@@ -176,7 +176,7 @@ def _damage_rate(
     return record_damage(records, exponent) * expected / sampled
 
 
-@cache
+@shared_results(128)
 def _lines(samples: int, exponent: int) -> tuple[np.ndarray, np.ndarray]:
     """Return the fixed phasors of the lines in use, and the inverse filter of all lines."""
     phasors = fourier.random_phasors(np.random.default_rng(0), samples // SAMPLES_PER_CYCLE)

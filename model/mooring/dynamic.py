@@ -11,7 +11,6 @@ power of it, from a second solution in a higher sea; see `nonlinear_variance_fac
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from functools import lru_cache
 
 import numpy as np
 import scipy
@@ -23,6 +22,7 @@ from model.dynamics.linalg import solve_elementwise
 from model.dynamics.motion import as_real
 from model.hydro.drag.elements import borgman_coefficients, mean_flow_coefficients
 from model.mooring.coupling import FREQUENCIES, Legs, PlatformLines
+from model.reuse import shared_results
 
 _ELEMENTWISE = 8  # shapes up to which the equations are solved without pivoting
 _TOLERANCE = 0.05  # last change of a drag coefficient over the largest one of the leg
@@ -105,14 +105,13 @@ def at_frequencies(grid: np.ndarray, omega: np.ndarray) -> np.ndarray:
     return _spline_weights(tuple(grid.tolist()), tuple(omega.tolist()))
 
 
-@lru_cache(maxsize=4)  # design variants share both sets of frequencies
+@shared_results(4)  # design variants share both sets of frequencies
 def _spline_weights(grid: tuple[float, ...], omega: tuple[float, ...]) -> np.ndarray:
     weights = _unit_splines(grid)(np.minimum(omega, grid[-1])).T * omega
-    weights.flags.writeable = False
     return weights
 
 
-@lru_cache(maxsize=2)  # all lines in one water depth have the same frequencies
+@shared_results(2)  # all lines in one water depth have the same frequencies
 def _unit_splines(grid: tuple[float, ...]) -> scipy.interpolate.CubicSpline:
     return scipy.interpolate.CubicSpline(grid, np.diag(np.reciprocal(grid)))
 

@@ -35,6 +35,7 @@ from model.mooring.dynamic import (
 )
 from model.mooring.line_drag import QuadraticLineDrag
 from model.mooring.system import MooringSystem, mooring_state
+from model.reuse import read_only
 
 OFFSET_STEP = 5e-4  # of the water depth; load cases with the same rounded drift share a line model
 DIRECTION_STEP = 0.5  # deg; rounding in polar coordinates does not depend on the axes
@@ -108,7 +109,7 @@ class DynamicMooring(Force):
             if len(known) >= MAX_LINE_MODELS:
                 del known[next(iter(known))]
             state = mooring_state(self.system, offset)
-            known[key] = platform_lines(self.system, state, heading, grid)
+            known[key] = read_only(platform_lines(self.system, state, heading, grid))
         return known[key]
 
 

@@ -17,7 +17,6 @@ MoorDyn, ASME IOWTC2021-3565, 2021 (forces on the nodes).
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from functools import cached_property
 
 import numpy as np
 import scipy
@@ -28,6 +27,7 @@ from model.environment.current import current_velocity
 from model.mooring.network import MooringSystem
 from model.mooring.spans import MIN_TENSION, Spans, cylinder_drag
 from model.mooring.system import MooringState, point_axes, point_loads, point_rotations
+from model.reuse import cached_property
 
 ELEMENTS = 20  # of a line
 CABLE_ELEMENTS = 48

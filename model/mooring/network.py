@@ -8,7 +8,6 @@ of them can form a rigid body.
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
-from functools import cached_property
 from typing import Any
 
 import numpy as np
@@ -19,6 +18,7 @@ from model.describe import brief_repr
 from model.environment.current import Current
 from model.mooring.rope import StrainCurve
 from model.mooring.seabed import Bathymetry
+from model.reuse import cached_property
 
 SEABED_TOLERANCE = 2e-4  # of the depth; a fixed or vessel point this close lies on the seabed
 BATHYMETRY_TOLERANCE = 0.01  # of the depth; an anchor may lie this far below an interpolated seabed

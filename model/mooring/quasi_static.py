@@ -12,7 +12,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 from typing import Any, Self
 
 import numpy as np
@@ -37,6 +36,7 @@ from model.mooring.system import (
     mooring_state,
     tension_names,
 )
+from model.reuse import cached_property
 
 MAX_TRANSLATION = 0.05  # Newton step over the water depth
 MAX_ROTATION = 0.2  # Newton step [rad]

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import ArrayLike
@@ -26,6 +25,7 @@ from model.hydro.drag.surface import SurfaceDrag
 from model.hydro.forces import PotentialFlow
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import MooringState, MooringSystem, mooring_state
+from model.reuse import cached_property
 from model.turbine.control.forces import AerodynamicLag, RotorFeedback
 from model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
 from model.turbine.control.tangent import SENSED

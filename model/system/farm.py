@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 
 import numpy as np
 from scipy.linalg import block_diag
@@ -28,6 +27,7 @@ from model.mooring.line_force import DynamicMooring
 from model.mooring.network import MooringSystem, subsystem
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import MooringState, mooring_state
+from model.reuse import cached_property
 from model.system.assemble import SHAPE_LEVER, MeanPosition, System, to_platform
 from model.system.response import Response, system_forces
 

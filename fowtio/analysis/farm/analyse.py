@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 from itertools import zip_longest
 
 import numpy as np
@@ -33,6 +32,7 @@ from model.hydro.qtf import QTF
 from model.loads.channels import channel_response, force_outputs, response_spectra
 from model.loads.statistics import Statistics, channel_spectra, join, statistics
 from model.mooring.channels import anchor_channels, fairlead_channels, tension_names
+from model.reuse import cached_property
 from model.system.assemble import MeanPosition, System
 from model.system.closed_loop import RotorSimulation
 from model.system.farm import FarmPosition, farm_equilibrium, farm_modes, farm_response

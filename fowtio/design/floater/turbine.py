@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from functools import cached_property, lru_cache
 from pathlib import Path
 
 import numpy as np
@@ -21,6 +20,7 @@ from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.resources import case_folder
 from model.conventions import PLATFORM_DOFS, TOWER_FORE_AFT
+from model.reuse import cached_property, shared_results
 from model.sizing.floater import MooredHull, TurbineMass, float_hull
 from model.sizing.hull import Hull
 from model.sizing.lines import LineType, spread_mooring
@@ -106,7 +106,7 @@ class Turbine:
         ]
 
 
-@lru_cache
+@shared_results(128)
 def read_turbine(name: str) -> Turbine:
     """Return a turbine that comes with fowtio.
 
@@ -176,13 +176,13 @@ def turbine_folder() -> Path:
     return case_folder("dtu10mw")
 
 
-@lru_cache(maxsize=1)
+@shared_results(1)
 def _table() -> TurbineTable:
     """Return the matrices of the DTU 10 MW turbine at all its operating points."""
     return read_turbine_table(turbine_folder() / MATRICES)
 
 
-@lru_cache
+@shared_results(128)
 def tabulated_turbine(gravity: float) -> Turbine:
     """Return the DTU 10 MW turbine as the source thesis has it: by matrices with one tower mode."""
     turbine = read_turbine("dtu10mw")
@@ -194,7 +194,7 @@ def tabulated_turbine(gravity: float) -> Turbine:
     return replace(turbine, controller=None, method=method, dofs=(*PLATFORM_DOFS, TOWER_FORE_AFT))
 
 
-@lru_cache
+@shared_results(128)
 def ten_megawatt(wind_speed: float = 0.0) -> TurbineMatrices:
     """Return the DTU 10 MW turbine at a wind speed, with rigid blades and constant rotor speed.
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cached_property
 
 import numpy as np
 
@@ -30,6 +29,7 @@ from model.loads.resultants import HEEL
 from model.loads.sections import ExtraOutputs
 from model.loads.statistics import Statistics, stack
 from model.mooring.system import MooringState, mooring_state
+from model.reuse import cached_property
 from model.sizing.cost import CostItem, floater_cost, total_cost
 from model.sizing.energy import PowerCurve, levelised_cost, yearly_energy
 from model.sizing.floater import MooredHull

@@ -6,7 +6,6 @@ import hashlib
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -28,6 +27,7 @@ from fowtio.study.optimisation import SEARCH_SETTINGS, OptimisationStudy
 from fowtio.study.study_file import Options
 from model.dynamics.excitation import wave_headings
 from model.dynamics.settings import Settings
+from model.reuse import cached_property
 from model.sizing.hull import Hull
 from model.sizing.space import DesignSpace, DesignVariable
 from model.values import fingerprint

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from functools import cached_property
 from pathlib import Path
 
 import numpy as np
@@ -20,6 +19,7 @@ from fowtio.study.building.model import with_line_dynamics
 from fowtio.study.building.source import Source
 from fowtio.study.hull.file import changed_hull
 from fowtio.study.study_file import Study
+from model.reuse import cached_property
 from model.sizing.hull import Hull, morison_members
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import fields, replace
-from functools import cached_property, partial
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -35,6 +35,7 @@ from fowtio.resources import case_folder
 from model.dynamics.settings import Settings
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.database import HydroDatabase
+from model.reuse import cached_property
 from model.sizing.families import oc4
 from model.sizing.hull import Hull
 from model.sizing.lines import length_for_stiffness, straight_distance

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cache, cached_property
+from functools import cache
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -23,6 +23,7 @@ from model.blocks import Block
 from model.describe import brief_repr
 from model.loads.fatigue import STEEL_EXPONENT
 from model.loads.statistics import Statistics
+from model.reuse import cached_property
 from model.system.assemble import FreeFloater, natural_modes
 from model.system.speed_loop import Margins, SpeedLoop, speed_mode
 from model.turbine.control.controller import RotorController

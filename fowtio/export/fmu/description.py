@@ -5,13 +5,13 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, fields, is_dataclass, replace
-from functools import cached_property
 
 import numpy as np
 
 from fowtio.export.fmu.names import DISPLAY, NOMINAL, initial_name, input_name, output_name, si_unit
 from fowtio.export.fmu.tables import SEA_TOP, FmuTables, SeaTable, TurbulenceTable
 from model.environment.sea import default_gamma
+from model.reuse import cached_property
 from model.state_space.state_space import ModalForm, StateSpace, modal_form
 
 DEFAULT_STOP = 600.0  # s, end of the default experiment

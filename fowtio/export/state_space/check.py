@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 from typing import TYPE_CHECKING
 
 import numpy as np
@@ -11,6 +10,7 @@ import numpy as np
 from model.blocks import Signals
 from model.describe import brief_repr
 from model.frequencies import in_band
+from model.reuse import cached_property
 from model.state_space.sensitivity import SMALL, excited
 
 if TYPE_CHECKING:

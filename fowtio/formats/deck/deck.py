@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
-from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -35,6 +34,7 @@ from model.hydro.strip.drag import drag_members
 from model.hydro.strip.inertia import inertia_elements
 from model.hydro.strip.members import ballast_slices, growth_slices
 from model.mooring.system import MooringSystem
+from model.reuse import cached_property
 from model.turbine.structure.turbine import YawBearing
 from model.values import changed
 

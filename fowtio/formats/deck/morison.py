@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
-from functools import cached_property
 from itertools import pairwise
 
 import numpy as np
@@ -23,6 +22,7 @@ from fowtio.formats.openfast.input import InputFile, InputTable, unquote
 from fowtio.formats.text import is_number, number
 from model.hydro.strip.members import FaceDrag, Filling, Joint, Members, StripMember
 from model.hydro.strip.shape import MemberShape, between
+from model.reuse import cached_property
 
 # Field, column, and the value in versions of HydroDyn without that column
 _COEFFICIENTS = (

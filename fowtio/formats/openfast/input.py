@@ -10,7 +10,6 @@ import re
 from collections.abc import Callable, Container, Sequence
 from dataclasses import dataclass, field
 from difflib import SequenceMatcher
-from functools import lru_cache
 from itertools import takewhile
 from pathlib import Path
 
@@ -21,6 +20,7 @@ from fowtio.formats.format import Format, head_lines
 from fowtio.formats.openfast.syntax import included_lines, usual_form, without_epilogue
 from fowtio.formats.recording import Cells, name_values, take
 from fowtio.formats.text import find_file, number, numbers
+from model.reuse import shared_results
 
 TOKEN = re.compile(r'"[^"]*"|\'[^\']*\'|[^\s,]+')
 _NAME = re.compile(r"[A-Za-z_][\w]*(\([\w, ]+\))?%?")
@@ -354,7 +354,7 @@ def read_input(path: str | Path, layout: str = "") -> InputFile:
     return source
 
 
-@lru_cache(maxsize=64)
+@shared_results(64)
 def _parsed(path: Path, lines: tuple[str, ...], layout: str) -> InputFile:
     return input_of_lines(path, [*lines[:2], *map(usual_form, lines[2:])], layout)
 

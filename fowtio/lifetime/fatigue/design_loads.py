@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from functools import cached_property
 from typing import NamedTuple
 
 import numpy as np
@@ -17,6 +16,7 @@ from fowtio.report.quantities import LOAD_UNITS
 from model.loads.extremes import contributions, long_term_extreme, upcrossing_rate
 from model.loads.fatigue import wohler_exponents
 from model.loads.statistics import ESTIMATES
+from model.reuse import cached_property
 from model.turbine.structure.kinematics import ROOT_CHANNELS
 
 EXTRAPOLATION_FACTOR = 1.25  # IEC 61400-1, 7.6.2

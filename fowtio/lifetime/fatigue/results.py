@@ -8,7 +8,6 @@ References
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 
@@ -34,6 +33,7 @@ from model.hull.stress import YIELD_STRENGTH
 from model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
 from model.loads.lifetime import Damage
 from model.loads.sn_curves import SNCurve, sn_curve
+from model.reuse import cached_property
 
 # Several times the largest that are built; larger values are in mm or cm and give false passes
 MAX_TOWER_DIAMETER, MAX_WALL = 50.0, 1.0  # m

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from functools import cached_property, partial
+from functools import partial
 from typing import NamedTuple
 
 import numpy as np
@@ -55,6 +55,7 @@ from model.loads.fatigue import RAINFLOW, TubeSection, moments_around, stress_ro
 from model.loads.lifetime import Damage, lifetime_damage
 from model.loads.resultants import BASE_MOMENT, directional_factors
 from model.loads.sn_curves import SNCurve, sn_curve, thickness_factor, weld_concentration
+from model.reuse import cached_property
 from model.turbine.structure.tower import Tower
 
 STEEL_MODULUS = 210e9  # Pa

@@ -5,7 +5,6 @@ from __future__ import annotations
 import calendar
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
-from functools import cached_property
 from pathlib import Path
 
 import numpy as np
@@ -28,6 +27,7 @@ from model.describe import brief_repr
 from model.environment.current import Current
 from model.environment.metocean.contours import wind_factor
 from model.environment.sea import PERIOD_RATIOS, SeaState, peak_period_of
+from model.reuse import cached_property
 from model.turbine.aero.aerodynamics import Parked
 
 CALM = 1.0  # m/s; slower wind has 1 % of the dynamic pressure at rated wind speed, and is left out

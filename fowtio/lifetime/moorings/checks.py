@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 
@@ -17,6 +16,7 @@ from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.lifetime.moorings.strength import LineStrength
 from model.describe import brief_repr
 from model.mooring.system import MooringSystem
+from model.reuse import cached_property
 from model.sizing.anchors import UPLIFT_TOLERANCE
 
 INTACT = "intact"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 
@@ -12,6 +11,7 @@ from fowtio.results.scene.panels import coarsened, joined, lofted, refined
 from model.conventions import about_axis
 from model.hydro.strip.shape import MemberShape
 from model.mooring.system import MooringSystem, line_profiles, mooring_state
+from model.reuse import cached_property
 from model.turbine.aero.aerodynamics import Aerodynamics
 from model.turbine.aero.tower import TowerDrag
 from model.turbine.structure.turbine import TurbineStructure

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from functools import cached_property
 from pathlib import Path
 
 import numpy as np
@@ -15,6 +14,7 @@ from fowtio.formats.openfast.fast7 import read_records
 from fowtio.study.study_file import LinearisationEntry
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
+from model.reuse import cached_property
 from model.turbine.linearisation.load_inputs import LoadInputs
 from model.turbine.linearisation.state_space import Linearisation
 from model.turbine.linearisation.turbine import (

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cached_property
 from itertools import combinations
 
 import numpy as np
@@ -22,6 +21,7 @@ from fowtio.study.turbine.structure import CONTENTS, Below, KnownTurbine, possib
 from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass
 from model.dynamics.dofs import platform_rotation, reindex
 from model.dynamics.force import ConstantMatrices
+from model.reuse import cached_property
 from model.turbine.linearisation import separation
 from model.turbine.linearisation.blade_inputs import sensitivity, wind_from_blade_inputs
 from model.turbine.linearisation.derivatives import PITCH, TORQUE, WIND, Derivatives

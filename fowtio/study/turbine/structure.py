@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import MISSING, dataclass, fields, replace
-from functools import cached_property
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -19,6 +18,7 @@ from fowtio.study.turbine.lin_files import FAST7, LinFiles
 from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass, rotation
 from model.dynamics.dofs import platform_rotation, reindex
 from model.dynamics.rigid_body import RigidBody
+from model.reuse import cached_property
 from model.turbine.linearisation.equivalent import (
     MASSLESS,
     TurbineGeometry,

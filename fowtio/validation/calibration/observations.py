@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from functools import cached_property
 from typing import NamedTuple
 
 import numpy as np
@@ -21,6 +20,7 @@ from fowtio.validation.criteria import negligible
 from fowtio.validation.decay import DOF_OF, DecayComparison, channel_decay
 from fowtio.validation.reference.records import Records
 from model.frequencies import integration_weights
+from model.reuse import cached_property
 
 # Standard error of the linearised model with the right coefficients, relative to a damping ratio or
 # to σ of a channel. It is the tolerance of both in the comparison of OC4 with OpenFAST.

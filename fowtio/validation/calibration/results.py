@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass
-from functools import cached_property
 from pathlib import Path
 
 import numpy as np
@@ -20,6 +19,7 @@ from fowtio.validation.criteria import REPLAY, worst
 from fowtio.validation.results import Case
 from fowtio.validation.study import StudyValidation, validate_study
 from model.describe import brief_repr, reported
+from model.reuse import cached_property
 
 IDENTIFIED, UPPER_LIMIT, UNIDENTIFIED = "identified", "upper limit", "not identified"
 SIGNIFICANCE = 0.01  # of the χ² test

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 from typing import Any
 
 import numpy as np
@@ -18,6 +17,7 @@ from model.environment.wind import wind_spectrum
 from model.interpolation import interpolate
 from model.loads.channels import MOTION_CHANNELS, about_mean, channel_response
 from model.loads.periodic import Harmonics
+from model.reuse import cached_property
 from model.system.assemble import Modes
 from model.system.response import Response
 from model.timeseries.errors import WHOLE_BAND

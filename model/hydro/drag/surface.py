@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 
@@ -16,6 +15,7 @@ from model.hydro.drag.elements import (
     mean_flow_coefficients,
     resisted_directions,
 )
+from model.reuse import cached_property
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -7,13 +7,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property, partial
+from functools import partial
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.strip.shape import MemberShape, Solids
+from model.reuse import cached_property
 
 _NODES, _WEIGHTS = np.polynomial.legendre.leggauss(6)  # slices that resolve loads along a member
 _ALONG = (_NODES + 1) / 2

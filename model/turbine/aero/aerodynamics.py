@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from functools import cached_property
 
 import numpy as np
 
 from model.describe import brief_repr
+from model.reuse import cached_property, read_only
 from model.turbine.aero.blade_element import (
     BladeElementRotor,
     BladeSections,
@@ -71,7 +71,7 @@ class Aerodynamics:
                 air_density=air_density,
                 source="blades and aerofoils of AeroDyn",
             )
-        return self._performance[key]
+        return read_only(self._performance[key])
 
     @cached_property
     def _performance(self) -> dict[tuple[float, ...], RotorPerformance]:

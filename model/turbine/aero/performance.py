@@ -14,7 +14,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 from typing import Any
 
 import numpy as np
@@ -25,6 +24,7 @@ from model.conventions import PLATFORM_DOFS, freeze, rotation, skew
 from model.describe import brief_repr
 from model.dynamics.dofs import platform_rotation, reindex
 from model.environment.rotor_wind import rotor_sensitivity
+from model.reuse import cached_property
 from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS, upright_pose
 from model.turbine.structure.matrices import structural_matrices
 from model.turbine.structure.tower import TOWER_MODES, TowerModes, tower_modes

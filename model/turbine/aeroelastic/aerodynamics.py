@@ -18,13 +18,13 @@ M. H. Hansen, Aeroelastic instability problems for wind turbines, Wind Energy 10
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model.environment.wind import COMPONENT_RATIOS, MeanWind
 from model.interpolation import interpolate
+from model.reuse import cached_property
 from model.turbine.aero.aerodynamics import Aerodynamics
 from model.turbine.aero.blade_element import BladeElementRotor, induced_velocity, section_forces
 from model.turbine.aero.dynamic_inflow import DynamicInflow

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from functools import cached_property
-
 import numpy as np
 from numpy.typing import NDArray
 
 from model.dynamics.excitation import WIND_INPUTS
 from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.wind_field import WindField
+from model.reuse import cached_property
 from model.turbine.aeroelastic.turbine import AeroelasticTurbine
 from model.turbine.control.in_record import RecordedWind
 

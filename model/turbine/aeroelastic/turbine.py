@@ -11,7 +11,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 from typing import Self
 
 import numpy as np
@@ -28,6 +27,7 @@ from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.environment.wind_grid import WindGrid
 from model.frequencies import cached_by_grid
+from model.reuse import cached_property
 from model.turbine.aeroelastic.aerodynamics import AerodynamicLoads, Airflow
 from model.turbine.aeroelastic.lag import Lag
 from model.turbine.aeroelastic.stability import blade_damping

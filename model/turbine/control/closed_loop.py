@@ -11,13 +11,13 @@ R. Pintelon and J. Schoukens, System Identification: A Frequency Domain Approach
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model import fourier
 from model.dynamics.excitation import Excitation
+from model.reuse import cached_property
 from model.turbine.control.cycles import record_damage, transition_damage
 from model.turbine.control.records import RandomRecords, random_records, replicate_weights
 from model.turbine.control.response import ROTOR_SIGNALS, THRUST, NacelleMotion, RotorResponse

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from dataclasses import dataclass, replace
-from functools import cached_property, reduce
+from functools import reduce
 
 import numpy as np
 from numpy.typing import NDArray
@@ -15,6 +15,7 @@ from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.excitation import Excitation
 from model.dynamics.force import Force, LinearTerms, NonlinearForce
 from model.dynamics.periodic_record import FORCE_STEP, PeriodicRecord
+from model.reuse import cached_property
 from model.turbine.control.closed_loop import RotorInWind
 from model.turbine.control.forces import RotorFeedback
 from model.turbine.control.records import RandomRecords
@@ -124,7 +125,7 @@ class SimulatedController(Force, NonlinearForce):
     name: str = RotorFeedback.name
 
     @cached_property
-    def linear_part(self) -> LinearTerms:  # type: ignore[override]
+    def linear_part(self) -> LinearTerms:
         """The response of the signals to the motion."""
         terms = RotorFeedback(self.linear, self.dofs).linearise(np.zeros(0), self.wind.record.grid)
         return LinearTerms(dynamic_stiffness=terms.dynamic_stiffness)

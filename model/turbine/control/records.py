@@ -19,13 +19,13 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass
-from functools import lru_cache
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model import fourier
 from model.dynamics.excitation import Excitation
+from model.reuse import shared_results
 
 STEP = 0.5  # s, at full scale
 STEPS = 1200  # of a record: 10 minutes
@@ -131,7 +131,7 @@ def _wind_amplitudes(lines: NDArray, omega: NDArray, spectrum: NDArray) -> NDArr
     return np.sqrt(np.where(lines > 0, 2, 4) * variance)
 
 
-@lru_cache(maxsize=4 * GROUPS)  # every simulation of an analysis has the same phases
+@shared_results(4 * GROUPS)  # every simulation of an analysis has the same phases
 def _phasors(lines: int, pairs: int, seed: int, group: int) -> tuple[NDArray, NDArray, NDArray]:
     """Return the phasors (f, c) of wind and waves, and the weights (c,), of c = 2 pairs records."""
     rng = np.random.default_rng([seed, group])
@@ -139,7 +139,6 @@ def _phasors(lines: int, pairs: int, seed: int, group: int) -> tuple[NDArray, ND
     both[0, :_SLOW_HARMONICS], weights = _selected_turbulence(rng, pairs)
     both = np.stack([both, -both], axis=-1).reshape(2, -1, 2 * pairs)
     weights = np.repeat(weights / 2, 2)
-    both.flags.writeable = weights.flags.writeable = False
     return both[0], both[1], weights
 
 

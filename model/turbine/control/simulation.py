@@ -13,12 +13,12 @@ turbines, Wind Energy Science 7 (2022), 53-73.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property, lru_cache
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.interpolate import RegularGridInterpolator
 
+from model.reuse import cached_property, read_only, shared_results
 from model.turbine.aero.dynamic_inflow import DynamicInflow
 from model.turbine.aero.performance import RotorPerformance, performance_in_turbulence
 from model.turbine.control import time_step
@@ -242,6 +242,7 @@ class RotorStep:
             lag = float(rotor.inflow.time_constant or 0.0)
             self.wake = self.wake._replace(row=self.size, time_constant=lag)
             self.size += time_step.WAKE_STATES
+        read_only(self)  # Numba would compile anew for each mixture with writable arrays
 
     def _filter(self, source: Filter) -> time_step.DiscreteFilter:
         out = time_step.DiscreteFilter(self.size, _bilinear(source, self.step))
@@ -442,7 +443,7 @@ def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArr
     return speed, pitch[index], torque
 
 
-@lru_cache(maxsize=8)  # every simulation of a rotor needs the same gains
+@shared_results(8)  # every simulation of a rotor needs the same gains
 def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]:
     """Return winds (k) [m/s] and the steady gains (k, 3) of ROSCO's extended Kalman filter.
 

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import Dofs, reindex
+from model.reuse import cached_property
 from model.turbine.linearisation.state_space import Linearisation
 from model.turbine.linearisation.turbine import (
     PITCH_INPUT,

@@ -8,7 +8,6 @@ position of its node and the mode shapes there.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 from typing import Any
 
 import numpy as np
@@ -16,6 +15,7 @@ from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS, move_force, rigid_mass, rotation, skew
 from model.dynamics.dofs import reindex
+from model.reuse import cached_property
 from model.turbine.linearisation.state_space import Linearisation
 from model.turbine.linearisation.turbine import input_columns, mechanical_dofs, output_index
 from model.turbine.structure.tower import TOWER_MODES, polynomial

@@ -16,7 +16,6 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import lru_cache
 from typing import Any
 
 import numpy as np
@@ -24,6 +23,7 @@ from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import matrix_balance
 
 from model.conventions import even_angles
+from model.reuse import shared_results
 from model.turbine.linearisation.state_space import RATE, Linearisation
 
 _BLADE_NUMBERS = (  # in order of precedence
@@ -303,7 +303,7 @@ def quasi_static(record: Linearisation) -> Linearisation:
     )
 
 
-@lru_cache(maxsize=16384)  # the records of a run have the same signals
+@shared_results(16384)  # the records of a run have the same signals
 def _blade_of(name: str) -> tuple[str, int]:
     """Return a name with # for its blade number, and this number; 0 if it names no blade."""
     name = re.sub(r" \(internal DOF index = \S+\)", "", name)

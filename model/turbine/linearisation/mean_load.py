@@ -11,11 +11,11 @@ Quantities that are linear in T and Q have a last axis of three: the constant, p
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
 
+from model.reuse import cached_property
 from model.turbine.linearisation.derivatives import WIND
 from model.turbine.linearisation.load_inputs import KILO
 from model.turbine.linearisation.separation import Separation

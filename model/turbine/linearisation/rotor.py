@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS, skew
 from model.dynamics.dofs import reindex
+from model.reuse import cached_property
 from model.turbine.aero.performance import (
     RotorDerivatives,
     RotorFrame,

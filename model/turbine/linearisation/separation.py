@@ -16,12 +16,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import move_force, rotation, skew
+from model.reuse import cached_property
 from model.turbine.aero.performance import RotorFrame, rotor_frame
 from model.turbine.linearisation.derivatives import SLOWEST_SUPPORT, Derivatives
 from model.turbine.linearisation.equivalent import rigid_body_basis

@@ -9,13 +9,13 @@ section 3.2 (twisted shape functions).
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import freeze
 from model.interpolation import interpolate
+from model.reuse import cached_property
 from model.turbine.structure.tower import polynomial
 
 BLADE_MODES = ("flap1", "flap2", "edge1")

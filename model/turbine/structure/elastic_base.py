@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 from typing import Any
 
 import numpy as np
@@ -19,6 +18,7 @@ from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.environment.wind_grid import WindGrid
 from model.hull.loads import turning_stiffness
+from model.reuse import cached_property
 from model.turbine.structure.interface import LinearTurbine
 from model.turbine.structure.loads import LinearLoads
 from model.turbine.structure.turbine import TurbineMatrices

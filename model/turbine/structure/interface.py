@@ -5,7 +5,6 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import cached_property
 from typing import Self
 
 import numpy as np
@@ -16,6 +15,7 @@ from model.dynamics.excitation import Excitation, input_spectra
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.environment.wind_grid import WindGrid
+from model.reuse import cached_property
 from model.turbine.structure.channels import TurbineChannels, matrix_loads
 from model.turbine.structure.frame import with_platform
 from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS

@@ -23,7 +23,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -40,6 +39,7 @@ from model.conventions import (
 from model.dynamics.dofs import reindex
 from model.frequencies import cached_by_grid
 from model.interpolation import interpolate
+from model.reuse import cached_property
 from model.turbine.structure.blade import BLADE_DOFS, MBC_COMPONENTS, BladeModes
 from model.turbine.structure.tower import TOWER_MODES, TowerModes, polynomial, tower_modes
 from model.turbine.structure.turbine import TurbineStructure

@@ -9,12 +9,12 @@ central difference of `Pose`, and derivatives by the azimuth are spectral.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import attitude_rate, point_motion, rotation, rotation_rate
+from model.reuse import cached_property
 from model.turbine.structure.kinematics import (
     ACCELERATIONS,
     BLADES,

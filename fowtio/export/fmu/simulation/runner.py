@@ -8,7 +8,6 @@ import tempfile
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from ctypes import c_double, c_uint32
-from functools import cached_property
 from pathlib import Path
 
 import numpy as np
@@ -17,6 +16,7 @@ from fowtio.errors import FormatError, ModelError, install_hint
 from fowtio.export.fmu.simulation.discon import READS, BladedController
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.progress import log
+from model.reuse import cached_property
 
 CONTROLLED = ("Rotor.BladePitch", "Generator.Torque")
 INTERPOLATION = "Settings.InputInterpolation"

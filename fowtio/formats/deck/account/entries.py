@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import cache, cached_property
+from functools import cache
 from pathlib import Path
 from types import CodeType
 from typing import Any, NamedTuple
@@ -34,6 +34,7 @@ from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.input import read_input, unquote
 from fowtio.formats.recording import Recording
 from fowtio.formats.text import find_file, find_file_or_beside, number, read_bytes
+from model.reuse import cached_property
 
 UNKNOWN, UNREAD = "unknown", "not read"
 SINGLE_FILES = {

@@ -47,11 +47,13 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from functools import cache, cached_property
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 import yaml
+
+from model.reuse import cached_property
 
 USED, NO_EFFECT, NOT_MODELLED = STATES = ("used", "no effect", "not modelled")
 ROTOR_MODES = {
