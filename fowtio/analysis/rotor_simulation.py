@@ -20,12 +20,12 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import point_channels
 from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.cache import content_key, stored
-from fowtio.errors import ModelError
+from fowtio.errors import RotorSimulationError
 from fowtio.progress import log
 from model.dynamics.excitation import calm, wave_headings
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, directional_spectrum, moments
-from model.hydro.coefficients import headings_cover
+from model.hydro.coefficients import most_parallel_heading
 from model.hydro.drag.linearisation import linear_drag_model
 from model.loads.channels import channel_response, response_spectra
 from model.loads.fatigue import STEEL_EXPONENT
@@ -78,10 +78,9 @@ class RotorSimulator:
         height, velocity, frequency = self._hub_velocity(seas)
         level = int(velocity / width)
         period = 2 * np.pi / hydro.frequency_scale
+        heading = most_parallel_heading(hydro, self.point.operation.wind_heading)
         candidates = [
-            SeaState(
-                significant_height=1.0, peak_period=period * x, gamma=2.0, heading=self._heading
-            )
+            SeaState(significant_height=1.0, peak_period=period * x, gamma=2.0, heading=heading)
             for x in _PERIODS
         ]
         if level > 1:  # in large motions, their frequency matters to the controller too
@@ -94,14 +93,6 @@ class RotorSimulator:
             if not level or needed < 2 * height:
                 return replace(sea, significant_height=needed)
         return None
-
-    @property
-    def _heading(self) -> float:
-        """The wind direction, or the heading of the excitation data that is most parallel to it."""
-        wind, hydro = self.point.operation.wind_heading, self.point.system.hydro
-        if hydro.heading is None or headings_cover(hydro, wind):
-            return wind
-        return float(hydro.heading[np.argmax(np.abs(np.cos(hydro.heading - wind)))])
 
     def _hub_velocity(self, seas: Sequence[SeaState]) -> tuple[float, float, float]:
         """Return Hs, and standard deviation and mean frequency of the hub velocity in the waves.
@@ -210,7 +201,7 @@ def rotor_simulations(
 
     Raises
     ------
-    ModelError
+    RotorSimulationError
         The floater has no solution in a reference sea.
     """
     if point.controlled is None or not point.controlled.wind_std:
@@ -222,7 +213,7 @@ def rotor_simulations(
         try:
             yield simulator.shared(case.seas)
         except ValueError as error:
-            raise ModelError(
+            raise RotorSimulationError(
                 f"load case {case.name!r}: the rotor simulation failed; check the load case, the"
                 f" controller and the moorings: {error}"
             ) from None

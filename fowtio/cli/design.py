@@ -136,7 +136,10 @@ def tune(
         str | None, option("of the margins [m/s], such as 13:25:2; default: six above rated")
     ] = None,
     case: Annotated[
-        list[str] | None, option("load case for DEL and overspeed; repeatable; default: up to 3")
+        list[str] | None, option("load case for the DEL; repeatable; default: up to 3")
+    ] = None,
+    cut_out: Annotated[
+        float | None, option("highest wind speed of operation [m/s]; default: 25")
     ] = None,
     figures: FIGURES = True,
     images: IMAGES = False,
@@ -146,7 +149,7 @@ def tune(
     The command shows the closed-loop poles and the margins of the controller on the floater. With
     --omega and --zeta, it computes ROSCO's gain schedule and floating feedback. Without them, it
     searches for the gains with the lowest tower-base DEL within the limits. The new gains are
-    written to DISCON.IN in the output folder.
+    checked up to the cut-out wind speed, and written to DISCON.IN in the output folder.
     """
     from fowtio.design.tuning.report import tuning_document
     from fowtio.design.tuning.tune import tune as tune_model
@@ -164,6 +167,7 @@ def tune(
         overspeed=overspeed,
         wind_speeds=number_list(wind_speeds),
         cases=case or (),
+        cut_out=cut_out,
     )
     # A check of the margins must not replace the folder with the gains of an earlier search.
     folder = output_folder(out, f"{study.stem}_{'tuning' if tuning.after else 'margins'}")

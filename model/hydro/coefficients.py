@@ -388,6 +388,13 @@ def _without_gain(damping: NDArray, peak: NDArray) -> NDArray:
     return damping - (vectors * np.minimum(values, 0.0)[:, None, :]) @ vectors.mT * whole
 
 
+def most_parallel_heading(hydro: HydroCoefficients, heading: float) -> float:
+    """Return a heading [rad] if the excitation data cover it, or else their most parallel one."""
+    if hydro.heading is None or headings_cover(hydro, heading):
+        return heading
+    return float(hydro.heading[np.argmax(np.abs(np.cos(hydro.heading - heading)))])
+
+
 def headings_cover(hydro: HydroCoefficients, heading: ArrayLike) -> NDArray:
     """Return whether the excitation data include headings (...) [rad].
 

@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from pathlib import Path
 
 import numpy as np
+from numpy.typing import ArrayLike
 
 from fowtio.alerts import WARNING, Alert
-from fowtio.analysis.model import Model
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.wind import turbulence_intensity
 from fowtio.atomic import write_file
-from fowtio.design.tuning.tune import Trial, Tuning
+from fowtio.design.tuning.load_cases import significant_height
+from fowtio.design.tuning.tune import Trial, Tuning, discon_path
 from fowtio.formats.openfast.discon import with_gains
 from fowtio.report.chart import (
     BLUE,
@@ -35,9 +37,12 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, columns, damping_cell
 from fowtio.results.inputs import input_files, origin
 from model.describe import quantity
+from model.loads.statistics import Statistics
 from model.system.speed_loop import Margins
 
 _MODES = {"surge": "Surge", "pitch": "Pitch", "rotor_speed": "Speed"}
+_SCHEDULES = {"PC_GS_KP": "s", "PC_GS_KI": "-"}  # with their units
+_FEEDBACK = ("Fl_Kp", "F_FlCornerFreq")
 _NYQUIST = Axis(low=-2.2, high=2.2)
 
 
@@ -72,12 +77,20 @@ def _loops(trial: Trial) -> Iterator[LoopAtWind]:
         )
 
 
+def _by_wind_speed(trial: Trial) -> list[LoadCase]:
+    return sorted(trial.responses, key=lambda case: case.wind_speed)
+
+
 def _trial_data(trial: Trial) -> dict:
     return {
         "targets": trial.targets and trial.targets._asdict(),
         "modulus_margin": trial.margin,
         "tower_base_del": trial.fatigue,
         "overspeed": trial.overspeed,
+        "load_cases": [
+            {"name": c.name, "wind_speed": c.wind_speed, "overspeed": trial.overspeed_in(c)}
+            for c in _by_wind_speed(trial)
+        ],
     }
 
 
@@ -107,50 +120,74 @@ def _margin_table(trials: dict[str, Trial]) -> Table:
     )
 
 
-def _response_table(tuning: Tuning, trials: dict[str, Trial]) -> Table | None:
-    rows = [
-        (
-            case.name,
-            label,
-            (found := trial.statistics[k])["TwrBsMyt"].equivalent_range / 1e6,
-            found["RotSpeed"].expected_maximum * 30 / np.pi,
-            np.degrees(found["BldPitch1"].std),
-            found["GenPwr"].mean / 1e6,
-            found["GenPwr"].std / 1e6,
-        )
-        for k, case in enumerate(tuning.cases)
-        for label, trial in trials.items()
-    ]
-    headings = columns(
-        "Load case | Gains | Tower-base DEL [MN m:.2f] | Maximum speed [rpm]",
-        "Blade pitch, std [deg:.2f] | Power, mean [MW:.3f] | Power, std [MW:.3f]",
+def _response_cells(statistics: Statistics | None) -> tuple[float | None, ...]:
+    if statistics is None:
+        return (None,) * 5
+    return (
+        statistics["TwrBsMyt"].equivalent_range / 1e6,
+        statistics["RotSpeed"].expected_maximum * 30 / np.pi,
+        np.degrees(statistics["BldPitch1"].std),
+        statistics["GenPwr"].mean / 1e6,
+        statistics["GenPwr"].std / 1e6,
     )
-    table = Table(name="responses", title="Responses", columns=headings, rows=tuple(rows))
-    return table if rows else None
+
+
+def _response_table(tuning: Tuning, trials: dict[str, Trial]) -> Table:
+    rows = []
+    for case in _by_wind_speed(tuning.before):
+        intensity = turbulence_intensity(case, tuning.model.options)
+        conditions = case.name, 100 * intensity, significant_height(case)
+        for label, trial in trials.items():
+            rows.append((*conditions, label, *_response_cells(trial.responses[case])))
+    return Table(
+        name="responses",
+        title="Responses",
+        columns=columns(
+            "Load case | Turbulence [%:.1f] | Hs [m:.1f] | Gains",
+            "Tower-base DEL [MN m:.2f] | Maximum speed [rpm]",
+            "Blade pitch, std [deg:.2f] | Power, mean [MW:.3f] | Power, std [MW:.3f]",
+        ),
+        rows=tuple(rows),
+        note="The overspeed is limited in all of these load cases. The combined DEL is that of "
+        f"{' and '.join(case.name for case in tuning.cases)}.",
+    )
 
 
 def _gain_table(trials: dict[str, Trial]) -> Table:
-    gains = {label: trial.model.gains for label, trial in trials.items()}
-    names = ("PC_GS_KP", "PC_GS_KI", "Fl_Kp", "F_FlCornerFreq")
-    return Table(
-        name="gains",
-        title="First entries of the gains",
-        columns=columns("Gains", *names),
-        rows=tuple((label, *(f"{g[n][0] + 0:.4g}" for n in names)) for label, g in gains.items()),
-    )
+    rows = []
+    for label, trial in trials.items():
+        gains = trial.model.gains
+        schedules = [f"{gains[name][0]:.4g} to {gains[name][-1]:.4g}" for name in _SCHEDULES]
+        feedback = [f"{gains[name][0]:z.4g}" for name in _FEEDBACK]
+        rows.append((label, *schedules, *feedback))
+    headings = columns("Gains", *_SCHEDULES, *_FEEDBACK)
+    return Table(name="gains", title="Gains", columns=headings, rows=tuple(rows))
+
+
+def _wind_range(speeds: Sequence[float]) -> str:
+    low, high = min(speeds), max(speeds)
+    return f"from {low:g} to {high:g} m/s" if low < high else f"at {low:g} m/s"
+
+
+def _rotor_speed(trial: Trial) -> str:
+    if np.isinf(trial.overspeed):
+        return "the rotor runs away"
+    return f"the rotor reaches {trial.overspeed:.3f} times its rated speed"
 
 
 def outcome(tuning: Tuning) -> str:
-    """Return a sentence on the tuned controller, or on the given one if there is no other."""
+    """Return sentences on the tuned controller, or on the given one if there is no other."""
     trial = tuning.after or tuning.before
-    text = f"The least modulus margin from {min(trial.wind_speeds):g} m/s on is {trial.margin:.2f}"
-    if tuning.cases:
-        text += f", and the rotor reaches {trial.overspeed:.3f} times its rated speed"
+    winds = [case.wind_speed for case in trial.responses]
+    text = (
+        f"The least modulus margin {_wind_range(trial.wind_speeds)} is {trial.margin:.2f}, "
+        f"and {_wind_range(winds)} {_rotor_speed(trial)}."
+    )
     if trial.targets is None:
-        return f"{text}. No trial was better than this controller." if tuning.trials else f"{text}."
+        return f"{text} No trial was better than this controller." if tuning.after else text
     options = " ".join(f"--{name} {value:.3g}" for name, value in trial.targets._asdict().items())
-    change = f" The tower-base DEL changes by {trial.fatigue / tuning.before.fatigue - 1:+.1%}."
-    return f"Tuned with {options}. {text}.{change if tuning.cases else ''}"
+    change = trial.fatigue / tuning.before.fatigue - 1
+    return f"Tuned with {options}. {text} The tower-base DEL changes by {change:+.1%}."
 
 
 def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
@@ -171,28 +208,59 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
             f"The required margin is {tuning.margin:g}.",
             remedy="The margin binds: no trial reaches it. Add damping to the mode of this period."
             if tuning.trials
-            else "Lower the gains, or search for them."
-            if tuning.cases
-            else "There is no drag without a load case above rated wind speed; add one with waves.",
+            else "Lower the gains, or search for them.",
         )
     if too_fast:
         least = min(other.overspeed for other in (trial, *tuning.trials))
         yield Alert(
             severity=WARNING,
             code="overspeed",
-            message=f"The rotor is expected to reach {trial.overspeed:.3f} times its rated speed, "
+            message=f"At {trial.fastest_case.wind_speed:g} m/s {_rotor_speed(trial)}, "
             f"and the limit is {tuning.overspeed:g}.",
             remedy=f"The overspeed binds: the lowest of any trial, whatever its margin, is "
             f"{least:.3f}. Allow more with --overspeed, or require less with --margin."
             if tuning.trials
             else "Raise zeta, or let fowtio tune search for the gains.",
         )
+    if trial.gains and (is_reversed := trial.gains["PC_GS_KP"] > 0).any():
+        angle = np.degrees(trial.model.gains["PC_GS_angles"][is_reversed][0])
+        yield Alert(
+            severity=WARNING,
+            code="gain_sign",
+            message=f"PC_GS_KP changes its sign at a blade pitch of {angle:.1f}°. From there on, "
+            "the controller first lowers the blade pitch when the rotor accelerates.",
+            remedy="Raise zeta, or let fowtio tune search for the gains.",
+        )
 
 
-def discon_path(model: Model) -> Path | None:
-    """Return ROSCO's input file of a model; None for another controller."""
-    path = Path(getattr(model.controller, "source", ""))
-    return path if path.is_file() and b"PC_GS_KP" in path.read_bytes() else None
+def _schedule_chart(trials: dict[str, Trial]) -> Chart:
+    panels = []
+    for name, unit in _SCHEDULES.items():
+        curves = []
+        for label, trial in trials.items():
+            gains = trial.model.gains
+            curves += _marked_line(label, np.degrees(gains["PC_GS_angles"]), gains[name])
+        panels.append(single_panel(f"{name} [{unit}]", curves, "Blade pitch [deg]", width=HALF))
+    return Chart(panels=panels, columns=2)
+
+
+def _overspeed_chart(tuning: Tuning, trials: dict[str, Trial]) -> Chart:
+    cases = _by_wind_speed(tuning.before)
+    winds = [case.wind_speed for case in cases]
+    limit = [[winds[0], tuning.overspeed], [winds[-1], tuning.overspeed]]
+    curves = [paths([limit], colour=INK, dash=DASHED, label="limit")]
+    for label, trial in trials.items():
+        ratios = np.array([trial.overspeed_in(case) for case in cases])
+        curves += _marked_line(label, winds, np.where(np.isinf(ratios), np.nan, ratios))
+    y = linear_axis(np.concatenate([curve.y for curve in curves]), zero=False)
+    title = "Maximum rotor speed over rated speed [-]"
+    return Chart(panels=[single_panel(title, curves, "Wind speed [m/s]", y, width=2 * HALF)])
+
+
+def _marked_line(label: str, x: ArrayLike, y: ArrayLike) -> list[Curve]:
+    colour = GREY if label == "Before" else BLUE
+    line = Curve(x=np.array(x), y=np.array(y), colour=colour)
+    return [replace(line, label=label), replace(line, marker="circle", width=5)]
 
 
 def _poles_chart(trials: dict[str, Trial]) -> Chart:
@@ -206,11 +274,8 @@ def _poles_chart(trials: dict[str, Trial]) -> Chart:
 
 def _over_wind(title: str, trials: dict[str, Trial], values: dict[str, list[float]]):
     curves = []
-    for (label, trial), colour in zip(trials.items(), (GREY, BLUE), strict=False):
-        line = partial(
-            Curve, x=np.array(trial.wind_speeds), y=np.array(values[label]), colour=colour
-        )
-        curves += [line(label=label), line(marker="circle", width=5)]
+    for label, trial in trials.items():
+        curves += _marked_line(label, trial.wind_speeds, values[label])
     return single_panel(title, curves, "Wind speed [m/s]", width=HALF)
 
 
@@ -265,6 +330,20 @@ def _trade_off_chart(tuning: Tuning) -> Chart:
 
 def _drawings(tuning: Tuning, trials: dict[str, Trial]) -> Iterator[Drawing]:
     yield Drawing(
+        name="schedules",
+        group="gains",
+        title="Gain schedules of the blade pitch controller",
+        caption="The gains have the signs and units of ROSCO's input file, so both are negative.",
+        figure=_schedule_chart(trials),
+    )
+    yield Drawing(
+        name="overspeed",
+        group="gains",
+        title="Overspeed over the wind speed",
+        caption="The expected maximum in each load case of the table of responses.",
+        figure=_overspeed_chart(tuning, trials),
+    )
+    yield Drawing(
         name="poles",
         group="loop",
         title="Damping and margin over the wind speed",
@@ -292,18 +371,18 @@ def tuning_document(tuning: Tuning) -> Document:
     """Return poles, margins and responses before and after, with the tuned DISCON.IN attached."""
     model, after = tuning.before.model, tuning.after
     trials = {"Before": tuning.before}
+    alerts = list(tuning_alerts(tuning))
     attachments, closing = {}, [outcome(tuning)]
     if after is not None and after.gains:
         trials["After"] = after
         if path := discon_path(model):
             attachments["DISCON.IN"] = partial(write_file, content=with_gains(path, after.gains))
-            if after.margin > 0:
+            if not alerts:
                 closing.append(f"To use the gains, copy the new DISCON.IN over {path}.")
         else:
             closing.append("The controller has no DISCON.IN; --json prints all gains.")
     margins = _margin_table(trials)
     changes = [_response_table(tuning, trials), _gain_table(trials)]
-    alerts = list(tuning_alerts(tuning))
     data = {
         label.lower(): _trial_data(t) | {"gains": t.model.gains, "wind_speeds": list(_loops(t))}
         for label, t in trials.items()
@@ -322,6 +401,7 @@ def tuning_document(tuning: Tuning) -> Document:
             inputs=input_files(model),
         ),
         sections=[
+            Section("Gains and overspeed", [Figures(group="gains")]),
             Section("Stability", [margins, Figures(group="loop")]),
             Section("Search", [Figures(group="search")]),
         ],
@@ -331,7 +411,12 @@ def tuning_document(tuning: Tuning) -> Document:
         data=data
         | {
             "trials": list(map(_trial_data, tuning.trials)),
-            "units": {"tower_base_del": "N m", "omega": "rad/s", "corner": "rad/s"},
+            "units": {
+                "wind_speed": "m/s",
+                "tower_base_del": "N m",
+                "omega": "rad/s",
+                "corner": "rad/s",
+            },
         },
         passed=not alerts,
     )

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache
+from pathlib import Path
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -17,7 +18,9 @@ from fowtio.analysis.load_case_points import OperatingPoint, modal_points, named
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import Results
 from fowtio.analysis.turbine.controlled import ControlledTurbine
-from fowtio.errors import ModelError, require_type
+from fowtio.design.tuning.load_cases import cases_to_cut_out, evenly_spread, pitching_cases
+from fowtio.errors import ModelError, RotorSimulationError, require_type
+from fowtio.formats.openfast.discon import has_floating_feedback
 from fowtio.progress import entry_point, log
 from model.blocks import Block
 from model.describe import brief_repr
@@ -30,14 +33,13 @@ from model.turbine.control.controller import RotorController
 from model.turbine.control.tuning import GenericTuning
 
 _LOWEST_WIND = 1.1  # of the rated wind speed; nearer to it the blade pitch is mostly at its limit
-_PITCH_ACTIVE = 0.9  # of the rated wind speed; the pitch gains hardly change milder load cases
 _NO_GAIN = 1e-6  # s
-_MOST_CASES = 3
 _TRIALS = 20
 # The search varies the logarithms of ω, of ζ ω and of the corner frequency, and the feedback.
 _FIRST_STEP, _LAST_STEP, _FARTHEST = 0.4, 0.05, 1.0
 _RESERVE = np.array([0.02, 0.003])  # of margin and overspeed: the search ends near its constraints
 _FIRST_ZETA, _HIGHEST_FIRST_OMEGA = 1.6, 0.25  # the latter in rad/s at full scale
+_LEAST_DECAY = 1.1  # ζ ω over that of the rotor alone; below 1, PC_GS_KP changes its sign
 
 
 class Targets(NamedTuple):
@@ -68,11 +70,13 @@ class Trial:
     drag_damping : (w, 6, 6) array
         That of the load case with the nearest wind speed.
     statistics : sequence of Statistics
-        Of each load case.
+        Of each load case that counts for the fatigue.
     fatigue : float
-        DEL of the tower-base moment [N m], with equal weights of the load cases; NaN without any.
-    overspeed : float
-        The largest expected maximum of the rotor speed, over the rated speed.
+        DEL of the tower-base moment [N m], with equal weights of those load cases.
+    responses : mapping
+        The statistics of every load case that was analysed; None if its rotor runs away.
+    rated_speed : float
+        Of the rotor [rad/s].
     """
 
     model: Model
@@ -84,9 +88,27 @@ class Trial:
     drag_damping: Sequence[np.ndarray]
     statistics: Sequence[Statistics]
     fatigue: float
-    overspeed: float
+    responses: Mapping[LoadCase, Statistics | None]
+    rated_speed: float
 
     __repr__ = brief_repr
+
+    def overspeed_in(self, case: LoadCase) -> float:
+        """Return the expected maximum of the rotor speed in a load case, over the rated speed."""
+        statistics = self.responses[case]
+        if statistics is None:
+            return np.inf
+        return statistics["RotSpeed"].expected_maximum / self.rated_speed
+
+    @property
+    def fastest_case(self) -> LoadCase:
+        """The load case with the largest overspeed."""
+        return max(self.responses, key=self.overspeed_in)
+
+    @property
+    def overspeed(self) -> float:
+        """The largest expected maximum of the rotor speed, over the rated speed."""
+        return self.overspeed_in(self.fastest_case)
 
     @property
     def margin(self) -> float:
@@ -111,7 +133,7 @@ class Tuning:
     """The controller before and after the tuning, and the `trials` of a search.
 
     `after` is None if only the margins were asked for. If no trial meets the required `margin` and
-    the limit of the `overspeed`, it is the one that comes closest.
+    the limit of the `overspeed`, it is the one that comes closest. The `cases` give the fatigue.
     """
 
     before: Trial
@@ -130,34 +152,52 @@ class Tuning:
 
     def shortfalls(self, trial: Trial) -> np.ndarray:
         """Return by how much margin and overspeed (2,) miss their limits; negative if met."""
-        overspeed = np.nan_to_num(trial.overspeed)
-        return np.array([self.margin - trial.margin, overspeed - self.overspeed])
+        return np.array([self.margin - trial.margin, trial.overspeed - self.overspeed])
 
     def rank(self, trial: Trial) -> tuple[float, ...]:
         """Return a key by which the margin comes first, then the overspeed, then the DEL."""
         return (*np.maximum(self.shortfalls(trial), 0.0), trial.fatigue)
 
 
-class _Evaluator:
-    """Evaluates controllers on one floater. Its steady operating points do not depend on gains."""
+def discon_path(model: Model) -> Path | None:
+    """Return ROSCO's input file of a model; None for another controller."""
+    path = Path(getattr(model.controller, "source", ""))
+    return path if path.is_file() and b"PC_GS_KP" in path.read_bytes() else None
 
-    def __init__(self, model: Model, cases: Sequence[str], speeds: Sequence[float]):
-        turbine = model.turbines[-1] if model.closed_loop else None
-        if not isinstance(turbine, ControlledTurbine):
-            raise ModelError(
-                "the model has no controller to tune; name a deck whose turbine operates with "
-                "ServoDyn, or a Controller file of ROSCO, in the study"
-            )
+
+def _generic_tuning(model: Model, cut_out: float | None) -> GenericTuning:
+    turbine = model.turbines[-1] if model.closed_loop else None
+    if not isinstance(turbine, ControlledTurbine):
+        raise ModelError(
+            "the model has no controller to tune; name a deck whose turbine operates with "
+            "ServoDyn, or a Controller file of ROSCO, in the study"
+        )
+    try:
+        return GenericTuning(turbine.rotor(model), cut_out)
+    except ValueError as error:
+        raise ModelError(str(error)) from None
+
+
+class _Evaluator:
+    """Evaluates controllers on one floater. Its steady operating points do not depend on gains.
+
+    The `cases` give fatigue and drag, and the margins are those at the wind `speeds` [m/s].
+    """
+
+    def __init__(
+        self,
+        model: Model,
+        generic: GenericTuning,
+        cases: Sequence[LoadCase],
+        speeds: Sequence[float],
+    ):
         self.model = model
-        try:
-            self.generic = GenericTuning(turbine.rotor(model))
-        except ValueError as error:
-            raise ModelError(str(error)) from None
-        rated = self.generic.rated_wind
-        own = model.source.load_cases if model.source else ()
-        self.cases = [named_case(own, name) for name in cases] or _pitching_cases(own, rated)
-        default = np.linspace(_LOWEST_WIND * rated, self.generic.cut_out, 6).round(1)
-        points = modal_points(model, speeds or default.tolist()).points
+        self.generic = generic
+        self.cases = cases
+        path = discon_path(model)
+        self.has_feedback = path is None or has_floating_feedback(path)
+        rated = generic.rated_wind
+        points = modal_points(model, speeds).points
         self.points = [p for p in points if _is_pitching(p.rotor_in_wind.tangent.controller)]
         if resting := ", ".join(f"{p.wind_speed:g}" for p in points if p not in self.points):
             text = f"at {resting} m/s the blade pitch rests at a limit, so its loop has no margins"
@@ -174,11 +214,21 @@ class _Evaluator:
         modes = modal_points(self.model, [round(self.generic.cut_out, 1)]).points[0].modes
         return dict(zip(modes.names, modes.frequency.tolist(), strict=True)).get("pitch", 0.0)
 
+    @property
+    def usual_feedback(self) -> float:
+        """The factor 1, or 0 if the platform cannot pitch or the controller has no feedback."""
+        return float(self.has_feedback and self.pitch_frequency > 0)
+
     def gains(self, targets: Targets) -> dict[str, Any]:
         """Return the gains for some targets, by ROSCO's names."""
         schedule = self.generic.schedule(targets.omega, targets.zeta)
         proportional, integral = schedule / self.model.drivetrain.gear_ratio
         floating = targets.feedback * self.generic.floating_gain(self.model.structure.hub_height)
+        if floating and not self.has_feedback:
+            raise ModelError(
+                f"{discon_path(self.model)} is for a version of ROSCO without floating feedback "
+                "(Fl_Mode); use a feedback of 0, or the file of a later version"
+            )
         old = self.model.gains
         gains = {"PC_GS_KP": proportional, "PC_GS_KI": integral}
         if floating or old["Fl_Kp"].any():
@@ -206,8 +256,7 @@ class _Evaluator:
                 raise ModelError(f"{text}; choose a lower omega or zeta")
             margins.append(loop.margins(controller, drag))
         moments = [load.statistics["TwrBsMyt"].equivalent_range for load in results.loads]
-        maxima = [load.statistics["RotSpeed"].expected_maximum for load in results.loads]
-        damage = np.mean(np.power(moments or np.nan, STEEL_EXPONENT))
+        damage = np.mean(np.power(moments, STEEL_EXPONENT))
         return Trial(
             model=model,
             targets=targets,
@@ -218,9 +267,24 @@ class _Evaluator:
             drag_damping=drags,
             statistics=[load.statistics for load in results.loads],
             fatigue=float(damage ** (1 / STEEL_EXPONENT)),
-            overspeed=max(maxima, default=np.nan)
-            / self.generic.rotor.controller.torque.rated_speed,
+            responses={
+                case: load.statistics for case, load in zip(self.cases, results.loads, strict=True)
+            },
+            rated_speed=self.generic.rotor.controller.torque.rated_speed,
         )
+
+
+def _with_responses(trial: Trial, cases: Sequence[LoadCase]) -> Trial:
+    """Return a trial that has also been analysed in further load cases."""
+    responses = dict(trial.responses)
+    for case in cases:
+        if case not in responses:
+            try:
+                (result,) = analyse(trial.model, [case], trial.model.settings).loads
+                responses[case] = result.statistics
+            except RotorSimulationError:
+                responses[case] = None
+    return replace(trial, responses=responses)
 
 
 def _is_pitching(controller: Block) -> bool:
@@ -228,43 +292,42 @@ def _is_pitching(controller: Block) -> bool:
     return bool(abs(controller(np.ones(1))[0, 0, 0]) > _NO_GAIN)
 
 
-def _pitching_cases(cases: Sequence[LoadCase], rated: float) -> list[LoadCase]:
-    """Return operating load cases near and above rated wind speed, spread evenly over them."""
-    operating = (c for c in cases if c.parked is None and c.wind_speed > _PITCH_ACTIVE * rated)
-    ranked = sorted(operating, key=lambda case: case.wind_speed)
-    chosen = np.linspace(0, len(ranked) - 1, min(len(ranked), _MOST_CASES))
-    return [ranked[round(k)] for k in chosen]
-
-
 def _drag_damping(results: Results, speed: float) -> np.ndarray:
-    nearest = min(results.loads, key=lambda load: abs(load.case.wind_speed - speed), default=None)
-    return np.zeros((6, 6)) if nearest is None else nearest.response.drag_damping
+    nearest = min(results.loads, key=lambda load: abs(load.case.wind_speed - speed))
+    return nearest.response.drag_damping
 
 
-def _search(evaluator: _Evaluator, limits: Tuning) -> list[Trial]:
+def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase]) -> list[Trial]:
     """Return the trials of a constrained minimisation of the DEL by linear approximations.
 
+    The overspeed is limited in the load cases of the DEL and in the `critical` ones.
     M. J. D. Powell, Advances in Optimization and Numerical Analysis, Kluwer, 1994, 51-67 (COBYLA).
     """
     trials: list[Trial] = []
     corner = evaluator.pitch_frequency
     highest = _HIGHEST_FIRST_OMEGA / evaluator.model.time_scale
     omega = min(0.6 * corner or highest, highest)  # a faster loop undamps the platform pitch
+    least_decay = _LEAST_DECAY * evaluator.generic.natural_decay
+    first_decay = max(_FIRST_ZETA * omega, least_decay * np.exp(_FIRST_STEP))
 
     @cache
     def outcome(*changes: float) -> np.ndarray:
         """Return the logarithm of the DEL, and by how much both limits are kept."""
         of_omega, of_damping, of_corner, of_feedback = np.clip(changes, -_FARTHEST, _FARTHEST)
+        frequency = omega * np.exp(of_omega)
+        decay = max(first_decay * np.exp(of_damping), least_decay)
         targets = Targets(
-            omega=float(omega * np.exp(of_omega)),
-            zeta=float(_FIRST_ZETA * np.exp(of_damping - of_omega)),
-            feedback=float(1 + of_feedback) if corner else 0.0,
+            omega=float(frequency),
+            zeta=float(decay / frequency),
+            feedback=float(1 + of_feedback) * evaluator.usual_feedback,
             corner=float(corner * np.exp(of_corner)),
         )
         log.info(f"tuning: trial {len(trials) + 1} of at most {_TRIALS}")
         with suppress(ModelError):  # very unstable gains have no solution
-            trials.append(trial := evaluator.trial(targets))
-            return np.array([np.log(trial.fatigue), *(-limits.shortfalls(trial) - _RESERVE)])
+            trial = _with_responses(evaluator.trial(targets), critical)
+            if np.isfinite(trial.overspeed):
+                trials.append(trial)
+                return np.array([np.log(trial.fatigue), *(-limits.shortfalls(trial) - _RESERVE)])
         return np.array([np.log(2 * limits.before.fatigue), -1.0, -1.0])
 
     scipy.optimize.minimize(
@@ -276,6 +339,20 @@ def _search(evaluator: _Evaluator, limits: Tuning) -> list[Trial]:
         options={"rhobeg": _FIRST_STEP, "maxiter": _TRIALS},
     )
     return trials
+
+
+def _with_best_trial(evaluator: _Evaluator, tuning: Tuning) -> Tuning:
+    """Search for gains, and choose the best trial by all load cases of the given controller."""
+    before = tuning.before
+    cases = list(before.responses)
+    # The rotor is usually fastest at cut-out, or where it is with the given controller.
+    critical = [max(cases, key=lambda case: case.wind_speed), before.fastest_case]
+    candidates = [before, *_search(evaluator, tuning, critical)]
+    # Further load cases can only worsen a trial, so only the one that leads needs all of them.
+    while len((best := min(candidates, key=tuning.rank)).responses) < len(cases):
+        log.info("tuning: checking the best trial up to cut-out")
+        candidates[candidates.index(best)] = _with_responses(best, cases)
+    return replace(tuning, after=best, trials=candidates[1:])
 
 
 @entry_point
@@ -291,8 +368,12 @@ def tune(
     overspeed: float = 1.2,
     wind_speeds: Sequence[float] = (),
     cases: Sequence[str] = (),
+    cut_out: float | None = None,
 ) -> Tuning:
     """Return the stability margins of the blade pitch controller on the floater, and tune it.
+
+    New gains are always checked up to the cut-out wind speed, in load cases that are added to those
+    of the study. Without new gains, `wind_speeds` and `cases` restrict the checks.
 
     Parameters
     ----------
@@ -303,14 +384,16 @@ def tune(
         frequency of its filter [rad/s], by default that of the platform pitch.
     search : bool
         Without `omega` and `zeta`, whether all four are searched for the lowest DEL of the
-        tower-base moment. That needs a load case in turbulence near or above rated wind speed.
+        tower-base moment.
     margin, overspeed : float
         Required modulus margin, and limit of the rotor speed over the rated speed.
     wind_speeds : sequence of float
-        Of the margins [m/s]; by default six from 1.1 times the rated wind speed to 25 m/s.
+        Of the margins [m/s]; by default six from 1.1 times the rated wind speed to cut-out.
     cases : sequence of str
-        Names of the load cases that give DEL, overspeed and drag. By default these are up to three
+        Names of the load cases that give DEL and drag. By default these are up to three
         of the study, from 0.9 times the rated wind speed upwards.
+    cut_out : float, optional
+        Highest wind speed of operation [m/s]; by default 25 m/s.
 
     Raises
     ------
@@ -320,7 +403,7 @@ def tune(
     Examples
     --------
     >>> model = fowtio.build("my_study/oc4_operating.fowt")
-    >>> tuning = fowtio.tune(model, omega=0.15, zeta=1.5)
+    >>> tuning = fowtio.tune(model, omega=0.1, zeta=5.0)
     >>> tuning.after.margin, tuning.model.gains["PC_GS_KP"]
     """
     require_type("model", model, Model, "the Model that fowtio.build(study) returns")
@@ -332,8 +415,29 @@ def tune(
     for name, value in {"omega": omega, "zeta": zeta, "corner": corner, "wind": lowest}.items():
         if value is not None and not 0 < value < np.inf:
             raise ModelError(f"{name} is {value:g}; expected a positive number")
-    evaluator = _Evaluator(model, cases, list(wind_speeds))
-    before = evaluator.trial(None)
+    generic = _generic_tuning(model, cut_out)
+    search = search and omega is None
+    gives_gains = search or omega is not None
+
+    of_study = model.source.load_cases if model.source else ()
+    named = [named_case(of_study, name) for name in cases]
+    if parked := [case.name for case in named if case.parked or not case.wind_speed]:
+        raise ModelError(f"the turbine is parked in {', '.join(parked)}; name operating load cases")
+    given = named or pitching_cases(of_study, generic.rated_wind)
+    operating = given or pitching_cases(of_study, 0.0)
+    added = cases_to_cut_out(model, operating, generic.rated_wind, generic.cut_out)
+    fatigue_cases = named or evenly_spread(given)
+    if not given or (search and not any(case.turbulence for case in fatigue_cases)):
+        fatigue_cases = evenly_spread(added)
+    checked_cases = [*given, *added] if gives_gains or not named else given
+
+    speeds = list(wind_speeds)
+    if gives_gains or not speeds:
+        whole_range = np.linspace(_LOWEST_WIND * generic.rated_wind, generic.cut_out, 6)
+        speeds = sorted({*speeds, *whole_range.round(1).tolist()})
+
+    evaluator = _Evaluator(model, generic, fatigue_cases, speeds)
+    before = _with_responses(evaluator.trial(None), checked_cases)
     tuning = Tuning(
         before=before,
         after=None,
@@ -344,12 +448,7 @@ def tune(
     )
     if omega is not None and zeta is not None:
         corner = corner or evaluator.pitch_frequency
-        feedback = float(corner > 0) if feedback is None else feedback
-        return replace(tuning, after=evaluator.trial(Targets(omega, zeta, feedback, corner)))
-    if search and not any(case.turbulence for case in evaluator.cases):
-        log.warning("no search: it needs a load case in turbulence near or above rated wind speed")
-        search = False
-    if not search:
-        return tuning
-    trials = _search(evaluator, tuning)
-    return replace(tuning, after=min([before, *trials], key=tuning.rank), trials=trials)
+        feedback = evaluator.usual_feedback if feedback is None else feedback
+        after = evaluator.trial(Targets(omega, zeta, feedback, corner))
+        return replace(tuning, after=_with_responses(after, checked_cases))
+    return _with_best_trial(evaluator, tuning) if search else tuning

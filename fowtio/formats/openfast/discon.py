@@ -44,6 +44,8 @@ from model.turbine.control.controller import (
 
 _NAMED = re.compile(r"([^!]*)!\s*([A-Za-z]\w*)")
 _SCHEDULE_FRACTION, _SCHEDULE_DAMPING = 0.25, 0.7  # ROSCO: filters of pitch and torque
+_NOTCH_OF_TOWER_TOP = 2  # a bit of F_NotchType; 1 is the generator speed
+_FIXED_HIGH_PASS = 0.0167  # rad/s, in Filters.f90 of the early versions
 _NEW_WITH_MODE = {
     "PRC_Mode": {"PRC_Comm": 0},
     "OL_Mode": {"OL_BP_Mode": 0, "OL_BP_FiltFreq": 0},
@@ -150,17 +152,61 @@ def write_parameters(path: Path, folder: Path) -> Path:
 def with_gains(path: Path, gains: Mapping[str, ArrayLike]) -> bytes:
     """Return a DISCON.IN file with other values; all other lines and all comments stay as they are.
 
-    A nonzero `Fl_Kp` switches the floating feedback on. Inputs that the file lacks are appended.
+    A nonzero `Fl_Kp` switches the floating feedback on, as the file's version of ROSCO requires.
+    Inputs that the file lacks are appended; only versions that read by name allow such files.
     """
     content = path.read_bytes().decode("latin-1")  # this encoding preserves every byte
     file = parameters_of_lines(path, content.split("\n"))
     values = dict(gains)
     if np.any(values.get("Fl_Kp", 0)) and not file.integer("Fl_Mode", 0):
-        values |= {"Fl_Mode": 2, "Fl_n": 1}
-        if not file.has("F_FlHighPassFreq"):
-            values["F_FlHighPassFreq"] = FLOATING_HIGH_PASS
+        values |= _feedback_switches(file)
     texts = {name: " ".join(f"{x:.6g}" for x in np.ravel(value)) for name, value in values.items()}
     return "\n".join(_with_values(file, texts).lines).encode("latin-1")
+
+
+def has_floating_feedback(path: Path) -> bool:
+    """Return whether the version of ROSCO that a DISCON.IN file is for has a floating feedback."""
+    file = parameters_of_lines(path, read_lines(path))
+    return file.has("Fl_Mode") or file.has("VS_ConstPower")  # from 2.9 on, Fl_Mode is optional
+
+
+def _feedback_switches(file: InputFile) -> dict[str, ArrayLike]:
+    """Return the inputs that switch the feedback of the nacelle's pitch rate on."""
+    values: dict[str, ArrayLike] = {"Fl_Mode": _rotational_mode(file)}
+    if file.integer("Fl_n", 1) != 1:
+        values["Fl_n"] = 1
+    if not _has_fixed_high_pass(file) and file.number("F_FlHighPassFreq", 0.0) <= 0:
+        values["F_FlHighPassFreq"] = _floating_high_pass(file)
+    # Versions before 2.9 stop unless their single notch filter acts on the tower top.
+    if _notch_inputs(file):
+        values["F_NotchType"] = file.integer("F_NotchType") | _NOTCH_OF_TOWER_TOP
+    elif file.has("F_NotchType"):
+        values["F_NotchType"] = _NOTCH_OF_TOWER_TOP
+        values["F_NotchCornerFreq"] = 1.0
+        values["F_NotchBetaNumDen"] = [0.25, 0.25]  # equal zeros and poles have no effect
+    return values
+
+
+def _has_fixed_high_pass(file: InputFile) -> bool:
+    """Return whether a file is for the early versions, in which F_FlHighPassFreq is no input."""
+    return file.has("F_NotchType") and not file.has("F_FlHighPassFreq")
+
+
+def _floating_high_pass(file: InputFile) -> float:
+    """Return the corner frequency [rad/s] of the high-pass filter of the floating feedback."""
+    if _has_fixed_high_pass(file):
+        return _FIXED_HIGH_PASS
+    corner = file.number("F_FlHighPassFreq", 0.0)
+    return corner if corner > 0 else FLOATING_HIGH_PASS
+
+
+def _rotational_mode(file: InputFile) -> int:
+    """Return the Fl_Mode of the pitch rate, which was 1 until the translation was added.
+
+    That change brought no new input, so in early files only the description of Fl_Mode tells.
+    """
+    description = file.lines[file.line("Fl_Mode") - 1] if file.has("Fl_Mode") else ""
+    return 1 if _has_fixed_high_pass(file) and "rotational" not in description else 2
 
 
 def external_controllers(path: Path) -> list[NativeLibrary]:
@@ -201,7 +247,7 @@ def _new_inputs(file: InputFile) -> dict[str, object]:
     corner = file.text("F_WECornerFreq", "0.20944")  # rad/s, a constant in early versions
     values: dict[str, object] = {"F_WECornerFreq": corner, "F_VSRefSpdCornerFreq": corner}
     if file.integer("Fl_Mode", 0):
-        values["F_FlHighPassFreq"] = FLOATING_HIGH_PASS
+        values["F_FlHighPassFreq"] = _floating_high_pass(file)
     if file.has("F_NotchType") and file.number("FA_KI", 0.0) > 0:  # -1 switched the damper off
         values |= {"TD_Mode": 1, "FA_HPFCornerFreq": file.text("FA_HPF_CornerFreq", "0")}
     if file.integer("IPC_ControlMode", 0):  # active at all wind speeds
@@ -225,8 +271,8 @@ def _redefined_inputs(file: InputFile) -> dict[str, object]:
     if not file.has("VS_ConstPower"):  # before 2.9 the odd modes held the power constant
         mode = file.choice("VS_ControlMode", range(4), "a VS_ControlMode of 0, 1, 2, 3")
         values = {"VS_ControlMode": 1 + mode // 2, "VS_ConstPower": mode % 2}
-    if file.has("F_NotchType") and not file.has("F_FlHighPassFreq") and file.integer("Fl_Mode", 0):
-        values["Fl_Mode"] = 2  # the first versions had only the feedback of the rotational velocity
+    if file.integer("Fl_Mode", 0) == _rotational_mode(file):
+        values["Fl_Mode"] = 2
     if len(_numbers(file, "Ind_BldPitch")) == 1:
         values["Ind_BldPitch"] = " ".join(3 * file.values("Ind_BldPitch"))
     return values
@@ -245,7 +291,8 @@ def _notch_inputs(file: InputFile) -> dict[str, object]:
         "F_NotchBetaDen": denominator,
         "F_GenSpdNotch_N": kind % 2,
         "F_GenSpdNotch_Ind": 1,
-        "F_TwrTopNotch_N": kind // 2,
+        # A feedback that is off gets the notch when it is switched on; see `_feedback_switches`.
+        "F_TwrTopNotch_N": kind // 2 if file.integer("Fl_Mode", 0) else 1,
         "F_TwrTopNotch_Ind": 1,
     }
 
@@ -378,7 +425,7 @@ def _estimator(file: InputFile) -> WindEstimator:
 def _floating_feedback(file: InputFile) -> MotionFeedback:
     """Return it with its filters also if it is switched off, so that a gain can be given later."""
     mode = file.integer("Fl_Mode", 0)
-    high = high_pass(file.number("F_FlHighPassFreq", FLOATING_HIGH_PASS))
+    high = high_pass(_floating_high_pass(file))
     corner = _numbers(file, "F_FlCornerFreq")
     feedback = MotionFeedback(
         rotational=mode != 1,

@@ -290,7 +290,7 @@ class MotionFeedback:
         freeze(self, wind=("k",), gain=("k",), corner=(2,))
 
 
-FLOATING_HIGH_PASS = 0.01  # rad/s, a constant in early versions of ROSCO
+FLOATING_HIGH_PASS = 0.01  # rad/s, about the default of ROSCO's toolbox
 NO_FLOATING_FEEDBACK = MotionFeedback(rotational=True, filter=high_pass(FLOATING_HIGH_PASS))
 
 

@@ -28,15 +28,16 @@ class GenericTuning:
     Attributes
     ----------
     rated_wind, cut_out : float
-        [m/s]
+        [m/s]. By default, the cut-out wind speed is 25 m/s or the end of the table.
 
     Raises
     ------
     ValueError
-        The controller holds the blade pitch, or the rotor cannot reach its rated torque.
+        The controller holds the blade pitch, the rotor cannot reach its rated torque, or the
+        cut-out wind speed is out of range.
     """
 
-    def __init__(self, rotor: ControlledRotor):
+    def __init__(self, rotor: ControlledRotor, cut_out: float | None = None):
         self.rotor = rotor
         pitch, table = rotor.controller.pitch, rotor.known or rotor.performance
         if pitch is None:
@@ -46,7 +47,14 @@ class GenericTuning:
         angles = np.linspace(pitch.fine, table.pitch[-1], 120)
         self._points = at_constant_torque(table, pitch.speed, self._torque, angles)
         self.rated_wind = self._points[0].wind_speed
-        self.cut_out = min(_CUT_OUT * rotor.time_scale, self._points[-1].wind_speed)
+        highest = self._points[-1].wind_speed
+        self.cut_out = min(_CUT_OUT * rotor.time_scale, highest) if cut_out is None else cut_out
+        if not self.rated_wind < self.cut_out <= highest:
+            raise ValueError(
+                f"the cut-out wind speed is {self.cut_out:g} m/s; expected one between the rated "
+                f"wind speed, {self.rated_wind:.1f} m/s, and the end of the rotor table, "
+                f"{highest:.1f} m/s"
+            )
 
     def _values(self, name: str) -> list[float]:
         return [getattr(point, name) for point in self._points]
@@ -74,6 +82,16 @@ class GenericTuning:
                 pitch_gains(fit, self.rotor.inertia, frequency, damping_ratio, slope=slope)
             )
         return -np.transpose(gains)  # as in ROSCO, they multiply the deficit of the speed
+
+    @property
+    def natural_decay(self) -> float:
+        """The largest ζ ω [1/s] that the rotor speed has without a proportional gain.
+
+        For a lower target, the `schedule` changes its sign in order to take damping away.
+        """
+        # With ω = 1 and ζ = 0, the gains are Q_Ω / Q_θ and J / Q_θ, and the decay is -Q_Ω / 2J.
+        proportional, integral = self.schedule(1.0, 0.0)
+        return float(np.max(-proportional / integral) / 2)
 
     def floating_gain(self, hub_height: float) -> float:
         """Return the gain of `MotionFeedback` that keeps the torque constant as the hub moves."""

@@ -1,0 +1,91 @@
+"""The load cases in which a controller is judged."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from model.environment.sea import SeaState
+from model.environment.wind import turbulence_sigma
+from model.hydro.coefficients import most_parallel_heading
+
+_PITCH_ACTIVE = 0.9  # of the rated wind speed; the pitch gains hardly change milder load cases
+_FATIGUE_CASES = 3
+_ADDED_CASES = 5
+_DEFAULT_TURBULENCE = "B"
+# Normal sea states of the US East Coast; Allen et al., NREL/TP-5000-76773, 2020, DLC 1.1.
+_NORMAL_WIND = (8.0, 12.0, 16.0, 20.0, 24.0)  # m/s
+_NORMAL_HEIGHT = (1.32, 1.84, 2.60, 3.62, 4.52)  # m
+_NORMAL_PERIOD = (8.01, 7.44, 7.64, 8.52, 9.45)  # s
+
+
+def pitching_cases(cases: Sequence[LoadCase], rated: float) -> list[LoadCase]:
+    """Return the operating load cases near and above a rated wind speed [m/s], by wind speed."""
+    operating = (c for c in cases if c.parked is None and c.wind_speed > _PITCH_ACTIVE * rated)
+    return sorted(operating, key=lambda case: case.wind_speed)
+
+
+def evenly_spread(cases: Sequence[LoadCase]) -> list[LoadCase]:
+    """Return the first, the middle and the last load case, or all if there are fewer."""
+    positions = np.linspace(0, len(cases) - 1, min(len(cases), _FATIGUE_CASES))
+    return [cases[round(position)] for position in positions]
+
+
+def cases_to_cut_out(
+    model: Model, given: Sequence[LoadCase], rated: float, cut_out: float
+) -> list[LoadCase]:
+    """Return turbulent load cases at equal steps from the rated to the cut-out wind speed [m/s].
+
+    Each continues the given load case whose wind speed is nearest, preferably a turbulent one. It
+    has the sea of that load case or a normal sea of its own wind speed, whichever is higher.
+    """
+    default = LoadCase(name="", wind_speed=rated, turbulence=None, sea=SeaState(kind="still"))
+    candidates = [case for case in given if case.turbulence] or given or [default]
+    cases = []
+    for speed in np.linspace(rated, cut_out, _ADDED_CASES).round(1).tolist():
+        nearest = min(candidates, key=lambda case: abs(case.wind_speed - speed))
+        case = replace(
+            nearest,
+            name=f"added, {speed:g} m/s",
+            wind_speed=speed,
+            turbulence=_turbulence(nearest, speed, model.time_scale),
+            line=0,
+        )
+        cases.append(_in_normal_sea_or_higher(model, case))
+    return cases
+
+
+def _turbulence(case: LoadCase, speed: float, time_scale: float) -> str | float:
+    """Return the turbulence of a load case at another wind speed, by IEC 61400-1's normal model."""
+
+    def normal_intensity(wind: float) -> float:
+        full_scale = wind / time_scale
+        return turbulence_sigma(_DEFAULT_TURBULENCE, "NTM", full_scale) / full_scale
+
+    if isinstance(case.turbulence, str):
+        return case.turbulence
+    if not case.turbulence:
+        return normal_intensity(speed)
+    return case.turbulence * normal_intensity(speed) / normal_intensity(case.wind_speed)
+
+
+def _in_normal_sea_or_higher(model: Model, case: LoadCase) -> LoadCase:
+    hydro = model.hydro
+    scale = model.time_scale  # by Froude's law, that of speeds too, and the root of that of lengths
+    height = scale**2 * float(np.interp(case.wind_speed / scale, _NORMAL_WIND, _NORMAL_HEIGHT))
+    period = scale * float(np.interp(case.wind_speed / scale, _NORMAL_WIND, _NORMAL_PERIOD))
+    has_wave_forces = hydro.members is not None or np.asarray(hydro.excitation).any()
+    if not has_wave_forces or significant_height(case) >= height:
+        return case
+    heading = most_parallel_heading(hydro, case.wind_heading)
+    sea = SeaState(significant_height=height, peak_period=period, gamma=1.0, heading=heading)
+    return replace(case, sea=sea, more_seas=())
+
+
+def significant_height(case: LoadCase) -> float:
+    """Return the significant wave height [m] of all seas of a load case together."""
+    return float(np.linalg.norm([sea.significant_height or 0.0 for sea in case.seas]))
