@@ -1,6 +1,6 @@
 """Time of one parked load case with other moorings, over that with three chains.
 
-FOWTIO_EXTERNAL names the folder with NREL's reference designs; without it they are left out.
+NREL's reference designs (validation/third_party.toml) are left out if they are absent.
 """
 
 import sys

@@ -28,12 +28,27 @@ from model.hydro.coefficients import HydroCoefficients
 from model.hydro.drag.elements import DragMembers, no_drag
 from model.system.assemble import assemble
 from model.turbine.structure.turbine import TurbineMatrices
+from validation.tools.third_party import MANIFEST, SHARED
 
 # No test may depend on the speed of the machine.
 settings.register_profile("fowtio", deadline=None, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("fowtio")
 
 OC4 = Path(__file__).resolve().parent.parent / "validation" / "oc4_deepcwind"
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    """Skip a test whose third-party folders are absent; .ci/check_skips.py reads the reason."""
+    for mark in item.iter_markers("reference"):
+        # A misspelt folder would always be absent, and its test would never run.
+        if not mark.args or not set(mark.args) <= set(MANIFEST):
+            raise pytest.UsageError(
+                f"{item.nodeid}: the mark `reference` must name folders of"
+                f" validation/third_party.toml, but names {mark.args}."
+            )
+        absent = [folder for folder in mark.args if not (SHARED / folder).is_dir()]
+        if absent:
+            item.add_marker(pytest.mark.skip(f"third-party files are absent: {', '.join(absent)}"))
 
 
 def pytest_collection_finish():

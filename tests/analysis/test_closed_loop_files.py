@@ -1,6 +1,5 @@
 """Linearisations with a controller and without a deck, against decks and OpenFAST's trim."""
 
-import os
 import re
 import shutil
 from dataclasses import replace
@@ -29,6 +28,7 @@ from model.turbine.linearisation.turbine import (
     mechanical_dofs,
     output_index,
 )
+from validation.tools.third_party import SHARED
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 SPAR = VALIDATION / "scorecard/spar_5mw/files.fowt"
@@ -154,6 +154,9 @@ def test_init_offers_a_controller_for_a_free_generator(spar, tmp_path):
     assert any("ControllerFile" in note for note in notes)
 
 
+needs_rosco_files = pytest.mark.reference(
+    "decks", "reference/controller_tuning", "reference/rosco_lin"
+)
 ROSCO_STUDY = """--- FOWTIO STUDY FILE ---
 ROSCO's linearisations of the IEA 15 MW turbine on VolturnUS-S
 "{shared}/decks/dt1_digitwind/Hydro/IEA-15-240-RWT-UMaineSemi"  HydroFile
@@ -181,17 +184,15 @@ END
 @pytest.fixture(scope="module")
 def rosco(tmp_path_factory):
     """Planar files with four digits, whose tower is older than that of ElastoDyn's input."""
-    if "FOWTIO_DECKS" not in os.environ:
-        pytest.skip("FOWTIO_DECKS is not set")
-    shared, folder = Path(os.environ["FOWTIO_DECKS"]).parent, tmp_path_factory.mktemp("rosco")
+    folder = tmp_path_factory.mktemp("rosco")
     (folder / "lin").mkdir()
-    for file in (shared / "reference/rosco_lin").iterdir():
+    for file in (SHARED / "reference/rosco_lin").iterdir():
         shutil.copyfile(file, folder / "lin" / file.name)
-    (folder / "study.fowt").write_text(ROSCO_STUDY.format(shared=shared))
+    (folder / "study.fowt").write_text(ROSCO_STUDY.format(shared=SHARED))
     return fowtio.load(folder / "study.fowt")
 
 
-@pytest.mark.reference
+@needs_rosco_files
 def test_rosco_s_linearisations_float_at_their_operating_points(rosco, tmp_path):
     """At 8 m/s the files turn at 0.5495 rad/s, a tip-speed ratio of 8.45; DISCON.IN has 9."""
     source = rosco.parts.controller
@@ -212,7 +213,7 @@ def test_rosco_s_linearisations_float_at_their_operating_points(rosco, tmp_path)
     assert mass == pytest.approx(weight / 9.81, rel=0.01)  # ElastoDyn's input has 7 % more
 
 
-@pytest.mark.reference
+@needs_rosco_files
 @pytest.mark.extended
 def test_the_fmu_of_rosco_s_linearisations_has_the_controller(rosco, tmp_path):
     exported = fowtio.export_fmu(fowtio.build(rosco), tmp_path / "rosco.fmu", wind_speeds=[14.0])
@@ -222,7 +223,7 @@ def test_the_fmu_of_rosco_s_linearisations_has_the_controller(rosco, tmp_path):
     assert series["Rotor.BladePitch"].std() > np.radians(1.0)
 
 
-@pytest.mark.reference
+@needs_rosco_files
 @pytest.mark.slow
 def test_with_lateral_damping_the_check_compares_every_channel(rosco, tmp_path):
     """About 1 % of critical damping. At 18 m/s the upwind anchor is unloaded most of the time."""
@@ -236,7 +237,7 @@ def test_with_lateral_damping_the_check_compares_every_channel(rosco, tmp_path):
     assert exported.linearised.result.statistics.select(["T_a[1]"]).minimum == 0
 
 
-@pytest.mark.reference
+@needs_rosco_files
 def test_an_unstable_surge_without_drag_is_reported_once(rosco):
     model = replace(fowtio.build(rosco), quadratic_damping=np.zeros((6, 6)))
     texts = [a.message for a in fowtio.analyse(model, [steady(14)]).alerts]
@@ -252,14 +253,14 @@ def planar(rosco):
 
 
 @pytest.mark.extended
-@pytest.mark.reference
+@needs_rosco_files
 def test_a_resonance_in_a_negligible_channel_is_no_warning(planar):
     assert planar["steady"].statistics.select(["PtfmYaw"]).std < np.radians(0.01)
     alerts = [a for a in planar.alerts if a.code in ("undamped", "light_damping")]
     assert not [a.message for a in alerts if "'steady'" in a.message]
 
 
-@pytest.mark.reference
+@needs_rosco_files
 def test_the_report_of_planar_files(planar, tmp_path):
     panels = next(drawings(planar, planar.loads)).figure.panels
     assert [p.title.split()[0] for p in panels[:4]] == ["Surge", "Heave", "Pitch", "Tower"]

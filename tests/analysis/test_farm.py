@@ -1,7 +1,6 @@
 """Farms with shared moorings: against single turbines, RAFT and FAST.Farm, and from their files."""
 
 import json
-import os
 import runpy
 import shutil
 from dataclasses import replace
@@ -21,6 +20,7 @@ from model.dynamics.modes import damped_modes
 from model.dynamics.solve import linear_terms
 from model.environment.airy import wavenumber
 from model.mooring.network import subsystem
+from validation.tools.third_party import SHARED
 
 pytestmark = pytest.mark.extended
 
@@ -159,10 +159,9 @@ def test_a_shared_anchor_carries_the_sum_of_its_lines(pair):
     assert abs(forces[:, 0].sum()) < 1e-3 * horizontal[0]  # by symmetry
 
 
-@pytest.mark.reference
-@pytest.mark.skipif("FOWTIO_EXTERNAL" not in os.environ, reason="FOWTIO_EXTERNAL is not set")
+@pytest.mark.reference("reference/external/shared_lines")
 def test_periods_and_equilibrium_agree_with_raft():
-    found = script("raft_farm.py")(Path(os.environ["FOWTIO_EXTERNAL"]) / "shared_lines")
+    found = script("raft_farm.py")(SHARED / "reference/external/shared_lines")
     for ours, theirs in found.values():  # the same physics, but for the kinematics of a 1.3° heel
         np.testing.assert_allclose(ours, theirs, rtol=0.005)
 

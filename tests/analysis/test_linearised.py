@@ -1,6 +1,5 @@
 """Linearisations as people have them: few inputs, flexible blades, wrong speeds, FAST v7."""
 
-import os
 import re
 import shutil
 from dataclasses import replace
@@ -26,6 +25,7 @@ from model.turbine.linearisation.turbine import mechanical_dofs
 from model.turbine.structure.matrices import elastodyn_mass, structural_matrices
 from model.turbine.structure.tower import TOWER_MODES
 from model.turbine.structure.turbine import condense
+from validation.tools.third_party import SHARED
 
 OC4 = Path(__file__).resolve().parents[2] / "validation" / "oc4_deepcwind"
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
@@ -151,16 +151,13 @@ def test_motions_that_were_locked_come_from_the_structure(flexible):
     assert found.force[order] == pytest.approx(whole.force, rel=1e-12)
 
 
-@pytest.mark.reference
-@pytest.mark.skipif(
-    "FOWTIO_DECKS" not in os.environ, reason="FOWTIO_DECKS names no folder of OpenFAST decks"
-)
+@pytest.mark.reference("decks")
 @pytest.mark.parametrize("name", ["5MW_OC3Spar_Linear", "5MW_OC4Semi_Linear"])
 def test_regression_tests_of_openfast(name):
     """LinInputs 1, all 22 degrees of freedom: natural periods of the file and of its deck alone,
     with a rigid rotor.
     """
-    fst = Path(os.environ["FOWTIO_DECKS"]) / "rtest5" / name / f"{name}.fst"
+    fst = SHARED / "decks/rtest5" / name / f"{name}.fst"
     case = load(fst)
     files = (fst.with_suffix(".1.lin"),)
     file = (

@@ -1,7 +1,6 @@
 """Ropes, networks and power cables in a whole analysis, against MoorDyn."""
 
 import json
-import os
 import shutil
 import sys
 from dataclasses import replace
@@ -21,9 +20,7 @@ import compare
 
 pytestmark = pytest.mark.extended
 
-external = pytest.mark.skipif(
-    "FOWTIO_EXTERNAL" not in os.environ, reason="FOWTIO_EXTERNAL is not set"
-)
+external = pytest.mark.reference("reference/external/ropes_and_cables")
 CABLE = """--------- ROD TYPES ---------
 Name Diam Mass/m Cd Ca CdEnd CaEnd
 (name) (m) (kg/m) (-) (-) (-) (-)
@@ -137,10 +134,7 @@ def test_run_checks_a_cable_against_its_limits(deck, cli, tmp_path):
     "name",
     [
         "network",
-        *(
-            pytest.param(name, marks=[pytest.mark.reference, external])
-            for name in ("catenary_fine", "semitaut", "taut")
-        ),
+        *(pytest.param(name, marks=external) for name in ("catenary_fine", "semitaut", "taut")),
     ],
 )
 def test_tensions_against_moordyn(name):
@@ -150,7 +144,6 @@ def test_tensions_against_moordyn(name):
         assert np.abs(errors[key]).max() < tolerance, key
 
 
-@pytest.mark.reference
 @external
 @pytest.mark.parametrize(
     "name",

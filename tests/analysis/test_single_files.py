@@ -1,7 +1,6 @@
 """Studies without a deck, against the models of the decks that made their files."""
 
 import json
-import os
 import re
 import shutil
 import subprocess
@@ -22,6 +21,7 @@ from model.conventions import PLATFORM_DOFS
 from model.turbine.structure.matrices import structural_matrices
 from model.turbine.structure.tower import TOWER_MODES
 from model.turbine.structure.turbine import condense
+from validation.tools.third_party import SHARED
 
 OC4 = Path(__file__).resolve().parents[2] / "validation" / "oc4_deepcwind"
 LIN = OC4 / "linearisation"
@@ -395,12 +395,11 @@ def test_fmu_in_fmpy(template, cli, tmp_path, oc4_loads):
         assert series[output].std() == pytest.approx(expected.std[expected.index(name)], rel=0.1)
 
 
-@pytest.mark.reference
-@pytest.mark.skipif("FOWTIO_DECKS" not in os.environ, reason="FOWTIO_DECKS is not set")
+@pytest.mark.reference("decks")
 @pytest.mark.parametrize("name", ["5MW_OC3Spar_Linear", "5MW_OC4Semi_Linear"])
 def test_regression_files_of_openfast_without_their_deck(study, tmp_path, name):
     """All 22 degrees of freedom, with drag, additional matrices and ballast in members."""
-    deck = Path(os.environ["FOWTIO_DECKS"]) / "rtest5" / name / f"{name}.fst"
+    deck = SHARED / "decks/rtest5" / name / f"{name}.fst"
     (tmp_path / "copy.lin").write_bytes(deck.with_suffix(".1.lin").read_bytes())
     found = (
         as_assembly(fowtio.build(study({"Deck": deck}, row(0, tmp_path / "copy.lin"))))

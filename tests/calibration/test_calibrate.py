@@ -21,6 +21,7 @@ from fowtio.study.parts import COEFFICIENTS, Coefficient
 from fowtio.study.references import DecayReference
 from fowtio.study.study_file import STUDY_FILE
 from fowtio.validation.decay import compare_decay
+from validation.tools.third_party import SHARED
 
 HERE = Path(__file__).parent
 TRUTH = (1.0, 9.6)  # factor on Cd, and AxCd, in HydroDyn's file
@@ -44,13 +45,6 @@ def study(oc4_folder, tmp_path):
         return tmp_path / "a.fowt"
 
     return write
-
-
-@pytest.fixture
-def external():
-    if "FOWTIO_EXTERNAL" not in os.environ:
-        pytest.skip("FOWTIO_EXTERNAL is not set")
-    return Path(os.environ["FOWTIO_EXTERNAL"]).resolve()
 
 
 def test_the_command_recovers_the_deck_and_predicts_another_decay(study, tmp_path):
@@ -192,10 +186,10 @@ def test_the_intervals_of_a_record_cover_the_deck(study, seed):
 
 
 @pytest.mark.extended
-@pytest.mark.reference
-def test_the_focal_decays(external):
+@pytest.mark.reference("reference/external/focal_c4")
+def test_the_focal_decays():
     """Lenfest (2023) reports 80.79 s with a cable bundle, which shortens the period by 2 %."""
-    result = fowtio.calibrate(external / "focal_c4/c4.fowt", on="decay_surge1.out")
+    result = fowtio.calibrate(SHARED / "reference/external/focal_c4/c4.fowt", on="decay_surge1.out")
     assert result.verdict == "pass"
     for decay in result.validation.decays:
         assert 80.79 < decay.period_reference < 1.02 * 80.79
@@ -203,12 +197,12 @@ def test_the_focal_decays(external):
 
 
 @pytest.mark.slow
-@pytest.mark.reference
-def test_one_basin_sea_predicts_the_others(external, tmp_path):
+@pytest.mark.reference("reference/external/basin_waves")
+def test_one_basin_sea_predicts_the_others(tmp_path):
     """The aim is 15 %. docs/validation/basin.md reports the miss in the pitch of the highest
     sea."""
     for name in ("deck", "model_scale.csv"):
-        (tmp_path / name).symlink_to(external / "basin_waves" / name)
+        (tmp_path / name).symlink_to(SHARED / "reference/external/basin_waves" / name)
     path = shutil.copy(HERE.parents[1] / "docs/basin/members.fowt", tmp_path)
     result = fowtio.calibrate(path, on="sea2")
     assert result.verdict == "pass"

@@ -1,7 +1,6 @@
 """Every input of a deck is used, has no effect, or is reported."""
 
 import json
-import os
 import shutil
 from dataclasses import fields, replace
 from pathlib import Path
@@ -27,6 +26,7 @@ from fowtio.results.checks.inputs import applied_account, input_alerts
 from model.mooring.system import mooring_state
 from model.turbine.structure.blade import BLADE_DOFS
 from model.values import fingerprint
+from validation.tools.third_party import SHARED
 
 RODS = """--- ROD TYPES ---
 Name Diam Mass/m Cd Ca CdEnd CaEnd
@@ -238,10 +238,9 @@ def test_bundled_studies_give_no_warning():
     assert not {path: text for path in studies if (text := reported(path))}
 
 
-@pytest.mark.reference
-@pytest.mark.skipif("FOWTIO_DECKS" not in os.environ, reason="FOWTIO_DECKS is not set")
+@pytest.mark.reference("decks")
 def test_every_input_of_the_public_decks_has_one_of_three_states(subtests):
-    decks = sorted(Path(os.environ["FOWTIO_DECKS"]).rglob("*.fst"))
+    decks = sorted((SHARED / "decks").rglob("*.fst"))
     assert decks
     for path in decks:
         with subtests.test(path.name):

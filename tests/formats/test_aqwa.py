@@ -1,8 +1,6 @@
 """AQWA .AH1 and .LIS: reference point, wave phase, structures, damaged files."""
 
-import os
 import re
-from pathlib import Path
 
 import numpy as np
 import pytest
@@ -22,6 +20,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1, read_aqwa_ah1
 from fowtio.formats.hydro.aqwa_lis import AQWA_LIS, read_aqwa_lis
 from fowtio.formats.hydro.read import read_hydro
+from validation.tools.third_party import SHARED
 
 CENTRE = (1.5, -2.5, -8.25)
 AH1 = {"excitation": 2e-4}  # phases to a hundredth of a degree
@@ -202,13 +201,12 @@ def test_recognition(tmp_path):
         assert all(isinstance(text, str) for _, text in own.describe(own.read(path)))
 
 
-@pytest.mark.reference
-@pytest.mark.skipif("FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder")
+@pytest.mark.reference("formats")
 def test_real_listing_of_a_box():
     """A box of 2 x 2 m, 2 m deep, centred at (0, 2): hydrostatics in closed form, forces by its
     symmetry.
     """
-    h = read_hydro(Path(os.environ["FOWTIO_FORMATS"]) / "aqwa/box1.LIS")
+    h = read_hydro(SHARED / "formats/aqwa/box1.LIS")
     weight = h.density * h.gravity
     c = np.zeros((6, 6))
     c[2, 2], c[2, 3], c[3, 2] = 4, 8, 8

@@ -1,6 +1,5 @@
 """Capytaine netCDF: names, dimensions, convention, weight, several bodies, damaged files."""
 
-import os
 from dataclasses import replace
 from pathlib import Path
 
@@ -13,6 +12,7 @@ from hydro_samples import assert_equal, put, synthetic
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.capytaine import CAPYTAINE, read_capytaine, write_capytaine
 from model.conventions import weight_stiffness
+from validation.tools.third_party import SHARED
 
 ROUNDING = 1e-13  # double precision, a few operations
 
@@ -237,13 +237,12 @@ def test_recognition(path, tmp_path):
     assert dict(CAPYTAINE.describe(CAPYTAINE.read(path)))["displaced volume"] == "12345 m3"
 
 
-@pytest.mark.reference
-@pytest.mark.skipif("FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder")
+@pytest.mark.reference("formats")
 def test_real_file_of_two_equal_bodies():
     """Two equal bodies 10 m apart along y: mirror images, so their surge and heave agree but for
     the wave's path.
     """
-    path = Path(os.environ["FOWTIO_FORMATS"]) / "capytaine/two_bodies.nc"
+    path = SHARED / "formats/capytaine/two_bodies.nc"
     first, second = (read_capytaine(path, body=k) for k in ("Body 1", "Body 2"))
     np.testing.assert_allclose(first.added_mass[:, 0, 0], second.added_mass[:, 0, 0], rtol=1e-3)
     head_on = int(np.argmin(np.abs(first.heading)))

@@ -1,7 +1,6 @@
 """The registry: every reader is in it, every file finds its own format and no other."""
 
 import inspect
-import os
 import re
 from pathlib import Path
 
@@ -13,6 +12,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.registry import FORMATS, read, recognise
 from fowtio.formats.registry import inspect as inspect_file
+from validation.tools.third_party import SHARED
 
 ROOT = Path(fowtio.__file__).parent
 FOLDERS = (ROOT / "formats", ROOT / "deck")
@@ -108,12 +108,9 @@ def test_readers_take_a_path_first():
         assert first in ("path", "stem"), own.name
 
 
-@pytest.mark.reference
-@pytest.mark.skipif(
-    "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
-)
+@pytest.mark.reference("formats")
 def test_real_files_find_their_formats():
-    folder = Path(os.environ["FOWTIO_FORMATS"])
+    folder = SHARED / "formats"
     expected = {
         "openfast_lin/*.lin": "OPENFAST_LIN",
         "openfast_out/*.outb": "OPENFAST_OUT",

@@ -2,9 +2,6 @@
 counted.
 """
 
-import os
-from pathlib import Path
-
 import numpy as np
 import pandas as pd
 import pytest
@@ -12,6 +9,7 @@ import pytest
 from fowtio.errors import FormatError
 from fowtio.formats.metocean.columns import KNOT
 from fowtio.formats.metocean.record import read_metocean
+from validation.tools.third_party import SHARED
 
 N = 30
 RNG = np.random.default_rng(5)
@@ -324,12 +322,9 @@ def test_unknown_time_zone(tmp_path):
         read(tmp_path, frame(), time_zone="Middle/Earth")
 
 
-@pytest.mark.reference
-@pytest.mark.skipif(
-    "FOWTIO_METOCEAN" not in os.environ, reason="FOWTIO_METOCEAN names no folder of sample files"
-)
+@pytest.mark.reference("metocean")
 def test_real_files():
-    folder = Path(os.environ["FOWTIO_METOCEAN"])
+    folder = SHARED / "metocean"
     a = read_metocean(folder / "ec-benchmark_dataset_A_1year.txt")
     # every hour of 1996 is there or counted as missing
     assert len(a.time) + a.report.missing_steps == 366 * 24

@@ -1,8 +1,5 @@
 """MoorDyn files of versions 1 and 2 as static mooring systems, and the way back."""
 
-import os
-from pathlib import Path
-
 import numpy as np
 import pytest
 from test_map import WATER, equal
@@ -14,6 +11,7 @@ from fowtio.formats.mooring.common import DYNAMICS
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn, write_moordyn
 from fowtio.resources import case_folder
 from model.mooring.system import MooringSystem, line_profiles, mooring_state
+from validation.tools.third_party import SHARED
 
 V1 = """\
 --------------------- MoorDyn sample of version 1 --------------------------
@@ -307,12 +305,9 @@ def test_what_a_version_cannot_say(tmp_path):
         write_moordyn(system, tmp_path / "a.dat", version=3)
 
 
-@pytest.mark.reference
-@pytest.mark.skipif(
-    "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
-)
+@pytest.mark.reference("formats")
 def test_real_files():
-    folder = Path(os.environ["FOWTIO_FORMATS"]) / "moordyn"
+    folder = SHARED / "formats/moordyn"
     system = moordyn_mooring(read_moordyn(folder / "nautilus_moordyn_v1.dat"), depth=130.0)
     tension = mooring_state(system, np.zeros(6)).fairlead_tension
     assert np.ptp(tension) < 1e-6 * tension.mean()  # four equal lines on a square

@@ -2,9 +2,7 @@
 WAMIT.
 """
 
-import os
 import shutil
-from pathlib import Path
 
 import numpy as np
 import pytest
@@ -14,6 +12,7 @@ from hydro_writers import write_nemoh
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.nemoh import NEMOH, read_nemoh
 from fowtio.formats.hydro.wamit import read_wamit
+from validation.tools.third_party import SHARED
 
 SEVEN = (
     2e-7  # seven digits after the point of a leading digit: half a unit, twice for parts and arms
@@ -228,15 +227,14 @@ def test_recognition(folder):
     assert dict(NEMOH.describe(NEMOH.read(folder)))["headings"] == "4, -90 to 90 deg"
 
 
-@pytest.mark.reference
-@pytest.mark.skipif("FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder")
+@pytest.mark.reference("formats")
 def test_the_same_ellipsoid_in_nemoh_and_wamit():
     """Two codes, two meshes: the sign convention shows, and the rest to the discretisation.
 
     Medians over the frequencies, because Nemoh has irregular frequencies at the upper end and
     WAMIT's run removed them.
     """
-    root = Path(os.environ["FOWTIO_FORMATS"])
+    root = SHARED / "formats"
     nemoh = read_nemoh(root / "nemoh/ellipsoid", repair=False)
     wamit = read_wamit(root / "wamit/ellipsoid", density=1000.0, gravity=9.81, repair=False)
     np.testing.assert_allclose(nemoh.omega, wamit.omega, rtol=1e-5)

@@ -2,9 +2,7 @@
 is refused.
 """
 
-import os
 import re
-from pathlib import Path
 
 import numpy as np
 import pytest
@@ -12,6 +10,7 @@ from openfast_samples import LIN_FILE, OC4, lin_text
 
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.linearisation import read_linearisation
+from validation.tools.third_party import SHARED
 
 RNG = np.random.default_rng(7)
 STATES = [
@@ -245,12 +244,9 @@ def test_embedded_files_hold_second_order_systems():
     np.testing.assert_allclose(rotated, 1, atol=1e-6)
 
 
-@pytest.mark.reference
-@pytest.mark.skipif(
-    "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
-)
+@pytest.mark.reference("formats")
 def test_real_files():
-    folder = Path(os.environ["FOWTIO_FORMATS"]) / "openfast_lin"
+    folder = SHARED / "formats/openfast_lin"
     shapes = {path.name: read_linearisation(path) for path in sorted(folder.glob("*.lin"))}
     # version 2.3: no column of derivative orders
     assert shapes["Standstill_old.1.lin"].D.shape == (91, 6)

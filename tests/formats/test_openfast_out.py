@@ -2,9 +2,7 @@
 are refused.
 """
 
-import os
 import struct
-from pathlib import Path
 
 import numpy as np
 import pytest
@@ -14,6 +12,7 @@ from openfast_samples import outb_bytes
 
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.output import read_output
+from validation.tools.third_party import SHARED
 
 NAMES, UNITS = ("PtfmSurge", "TwrBsMyt", "T[1]"), ("m", "kN-m", "N")
 TIME = np.arange(200) * 0.05
@@ -173,12 +172,9 @@ def test_two_channels_of_one_name(tmp_path):
         read(tmp_path, text().replace("TwrBsMyt", "PtfmSurge"))
 
 
-@pytest.mark.reference
-@pytest.mark.skipif(
-    "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
-)
+@pytest.mark.reference("formats")
 def test_real_files():
-    folder = Path(os.environ["FOWTIO_FORMATS"]) / "openfast_out"
+    folder = SHARED / "formats/openfast_out"
     series = read_output(folder / "fastout_allnodes.outb")
     assert series.data.shape == (101, 258)
     assert len(read_output(folder / "demo.outb").names) == 131

@@ -1,6 +1,5 @@
 """OrcaFlex vessel types in text files: conventions, points, damaged files."""
 
-import os
 from pathlib import Path
 
 import numpy as np
@@ -10,6 +9,7 @@ from hydro_writers import orcaflex_text
 
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.orcaflex import ORCAFLEX, read_orcaflex
+from validation.tools.third_party import SHARED
 
 # seventeen digits in the file; the arms of the move and the weight taken off are rounded in double
 # precision
@@ -138,13 +138,12 @@ def test_other_systems_and_recognition(tmp_path):
     assert dict(ORCAFLEX.describe(read_orcaflex(path)))["headings"] == "4, -90 to 90 deg"
 
 
-@pytest.mark.reference
-@pytest.mark.skipif("FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder")
+@pytest.mark.reference("formats")
 def test_real_file_of_a_box():
     """A box of 7 x 7 m, 10 m deep, at (-18.5, 18.5): hydrostatics in closed form, long waves by
     their path.
     """
-    h = read_orcaflex(Path(os.environ["FOWTIO_FORMATS"]) / "orcaflex/orcawave_result.yml")
+    h = read_orcaflex(SHARED / "formats/orcaflex/orcawave_result.yml")
     weight = h.density * h.gravity
     assert h.hydrostatic_stiffness[2, 2] == pytest.approx(49 * weight, rel=1e-9)
     assert h.hydrostatic_stiffness[2, 3] == pytest.approx(49 * 18.5 * weight, rel=1e-9)

@@ -3,8 +3,6 @@ fowtio.
 """
 
 import json
-import os
-from pathlib import Path
 
 import numpy as np
 import pytest
@@ -15,19 +13,13 @@ from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.openfast.fast7 import read_fast7_lin
 from model.hydro.coefficients import excitation_at, radiation_at
 from model.turbine.linearisation.mbc import azimuth_average
-
-pytestmark = pytest.mark.reference
-
-
-def folder(variable: str) -> Path:
-    if variable not in os.environ:
-        pytest.skip(f"{variable} names no folder of third-party files")
-    return Path(os.environ[variable])
+from validation.tools.third_party import SHARED
 
 
+@pytest.mark.reference("formats")
 def test_fast7_linearisation_against_the_matlab_toolbox():
     """NREL's toolbox read the same file and applied the multi-blade coordinate transformation."""
-    root = folder("FOWTIO_FORMATS") / "fast7"
+    root = SHARED / "formats/fast7"
     records, reference = read_fast7_lin(root / "test01.lin"), loadmat(root / "test01_mbc.mat")
     matrices = np.stack([record.A for record in records], axis=-1)
     np.testing.assert_allclose(matrices, reference["AMat"], rtol=1e-12)  # the same decimal text
@@ -37,16 +29,18 @@ def test_fast7_linearisation_against_the_matlab_toolbox():
     np.testing.assert_allclose(found, expected, rtol=1e-4, atol=1e-4)
 
 
+@pytest.mark.reference("formats")
 def test_both_aqwa_files_of_one_run_agree():
-    root = folder("FOWTIO_FORMATS") / "aqwa"
+    root = SHARED / "formats/aqwa"
     listing, database = read_hydro(root / "cylinder.LIS"), read_hydro(root / "cylinder.AH1")
     fields = ("added_mass", "radiation_damping", "excitation")
     assert_equal(listing, database, 5e-3, fields)  # the listing has amplitudes of three digits
 
 
+@pytest.mark.reference("decks")
 def test_public_decks_run(cli, tmp_path, subtests):
     """Every wind turbine gives finite statistics, and marine turbines are refused as such."""
-    root = folder("FOWTIO_DECKS")
+    root = SHARED / "decks"
     names = (root / "decks.txt").read_text().split()
     assert names
     for k, name in enumerate(names):
@@ -73,22 +67,24 @@ def main_terms(hydro) -> np.ndarray:
     ("name", "options"),
     [("capytaine/rm3.nc", {"point": (0, 0, -0.72, 0, 0, -21.29)}), ("aqwa/rm3.AH1", {})],
 )
+@pytest.mark.reference("formats")
 def test_solvers_agree_on_rigidly_joined_bodies(name, options):
     """Without the coupling, the surge added mass of AQWA's float alone is twice the total.
 
     Meshes and depths differ, hence 10 %. Heave is not compared: the solvers differ by up to 31 %
     on this hull with a thin heave plate. Capytaine's points are those of the WAMIT run.
     """
-    root = folder("FOWTIO_FORMATS")
+    root = SHARED / "formats"
     got = main_terms(read_hydro(root / name, body="all", **options))
     np.testing.assert_allclose(
         got, main_terms(read_hydro(root / "wamit/rm3.out", body="all")), rtol=0.1
     )
 
 
+@pytest.mark.reference("formats")
 def test_capytaine_sphere_about_its_centre_has_no_moments():
     """The run rotates about z = -2 m, and the sphere of radius 5 m is centred at the origin."""
-    root = folder("FOWTIO_FORMATS")
+    root = SHARED / "formats"
     hydro = read_hydro(root / "capytaine/sphere.nc", point=(0, 0, -2))
     got, want = main_terms(hydro), main_terms(read_hydro(root / "wamit/sphere.out"))
     np.testing.assert_allclose(got[:4], want[:4], rtol=0.05)  # different meshes

@@ -1,13 +1,11 @@
 """Rotor performance tables: what is written comes back, and contradictions are noticed."""
 
-import os
-from pathlib import Path
-
 import numpy as np
 import pytest
 
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.rotor_table import read_rotor_table
+from validation.tools.third_party import SHARED
 
 PITCH, RATIO = np.arange(-2.0, 6.0), np.arange(2.0, 12.0, 0.5)
 
@@ -113,14 +111,9 @@ def test_a_digit_that_changed_is_noticed(tmp_path):
     assert error.value.line == at + 1
 
 
-@pytest.mark.reference
-@pytest.mark.skipif(
-    "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
-)
+@pytest.mark.reference("formats")
 @pytest.mark.parametrize(("name", "peak"), [("NREL5MW", 0.466), ("DTU10MW", 0.470)])
 def test_real_files(name, peak):
-    table = read_rotor_table(
-        Path(os.environ["FOWTIO_FORMATS"]) / "rotor_tables" / f"Cp_Ct_Cq.{name}.txt"
-    )
+    table = read_rotor_table(SHARED / "formats/rotor_tables" / f"Cp_Ct_Cq.{name}.txt")
     # the largest number in the file, to three digits
     assert table.power.max() == pytest.approx(peak, abs=0.001)

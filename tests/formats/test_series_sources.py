@@ -1,8 +1,5 @@
 """Time series as other programs and model basins deliver them."""
 
-import os
-from pathlib import Path
-
 import numpy as np
 import pandas as pd
 import pytest
@@ -14,6 +11,7 @@ from fowtio.formats.series.channels import ChannelName
 from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.formats.timeseries import series_problems
 from model.timeseries.measurement import Propagation, wave_spectrum
+from validation.tools.third_party import SHARED
 
 ROWS = "0.0,1.5,-2\n0.5,2.5,4\n1.0,3.5,8\n"
 PLAIN = "Time (s),Surge x (mm),T[1] (N)\n" + ROWS
@@ -128,13 +126,10 @@ def test_bladed_groups_are_joined(tmp_path):
     assert series.time.tolist() == [10, 10.5, 11]
 
 
-@pytest.mark.reference
-@pytest.mark.skipif(
-    "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
-)
+@pytest.mark.reference("formats")
 def test_files_of_bladed_and_hawc2():
     """Bladed's header lists the means; HAWC2 scales the largest value of a channel to 32000."""
-    folder = Path(os.environ["FOWTIO_FORMATS"])
+    folder = SHARED / "formats"
     for kind in ("ascii", "binary"):
         lines = (folder / f"bladed/Bladed_out_{kind}.%41").read_text().splitlines()
         means = [float(v) for line in lines if line.startswith("MEAN") for v in line.split()[1:]]

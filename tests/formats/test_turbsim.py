@@ -2,15 +2,13 @@
 form.
 """
 
-import os
-from pathlib import Path
-
 import numpy as np
 import pytest
 from openfast_samples import bts_bytes
 
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
+from validation.tools.third_party import SHARED
 
 RNG = np.random.default_rng(3)
 
@@ -70,12 +68,9 @@ def test_files_cut_short_or_damaged_are_refused(tmp_path):
             read(tmp_path, bytes(bad))
 
 
-@pytest.mark.reference
-@pytest.mark.skipif(
-    "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
-)
+@pytest.mark.reference("formats")
 def test_real_file_has_the_statistics_of_its_summary():
-    field = read_turbsim(Path(os.environ["FOWTIO_FORMATS"]) / "turbsim" / "TurbSim.bts")
+    field = read_turbsim(SHARED / "formats/turbsim" / "TurbSim.bts")
     hub = hub_wind(field)
     # TurbSim.sum: mean 11.40, 0, 0 and sigma 1.404, 1.333, 1.008 m/s of the 476 steps before 472
     # were written

@@ -1,6 +1,5 @@
 """WAMIT .1, .2, .3, .hst: scales, conventions, orders, damaged files."""
 
-import os
 from dataclasses import replace
 from pathlib import Path
 
@@ -21,6 +20,7 @@ from fowtio.formats.hydro.wamit import (
     write_wamit,
 )
 from model.conventions import weight_stiffness
+from validation.tools.third_party import SHARED
 
 # seven printed digits: half a unit in the last place of a mantissa near 1, for A, and for B also
 # that of the period
@@ -366,11 +366,10 @@ def test_recognition_and_description(stem):
     assert rows["headings"] == "4, -90 to 90 deg"
 
 
-@pytest.mark.reference
-@pytest.mark.skipif("FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder")
+@pytest.mark.reference("formats")
 @pytest.mark.parametrize("name", ["ellipsoid", "iti_barge", "oc3_spar", "oc4_marin_semi"])
 def test_real_files(name):
-    h = read_wamit(Path(os.environ["FOWTIO_FORMATS"]) / "wamit" / name, density=1025.0)
+    h = read_wamit(SHARED / "formats/wamit" / name, density=1025.0)
     # a moonpool's may be negative somewhere
     diagonal = np.abs(np.diagonal(h.added_mass, axis1=1, axis2=2)).max(axis=0)
     size = np.sqrt(np.outer(diagonal, diagonal)) + 1e-9 * diagonal.max()

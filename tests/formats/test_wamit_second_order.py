@@ -1,8 +1,5 @@
 """WAMIT .8, .9, .12d, .12s and .out."""
 
-import os
-from pathlib import Path
-
 import numpy as np
 import pytest
 from hydro_samples import assert_equal, flips, put, synthetic, truncations, unnoticed
@@ -18,6 +15,7 @@ from fowtio.formats.hydro.wamit_qtf import (
     write_wamit_second_order,
 )
 from model.conventions import weight_stiffness
+from validation.tools.third_party import SHARED
 
 
 def polar(z: complex) -> str:
@@ -249,10 +247,9 @@ def test_damaged_out(tmp_path):
         assert got.added_mass.shape == whole.added_mass.shape
 
 
-@pytest.mark.reference
-@pytest.mark.skipif("FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder")
+@pytest.mark.reference("formats")
 def test_real_out_equals_its_numeric_files():
-    folder = Path(os.environ["FOWTIO_FORMATS"]) / "wamit"
+    folder = SHARED / "formats/wamit"
     got = read_wamit_out(folder / "ellipsoid.out", density=1000.0)
     want = read_wamit(folder / "ellipsoid", density=1000.0, gravity=9.81)
     assert_equal(got, want, 1e-9, hydrostatic_stiffness=1e-4, **DEGREE)  # five digits in the .out

@@ -1,7 +1,6 @@
 """Commands with an off-centre tower, a wind direction and locked platform motions."""
 
 import json
-import os
 from dataclasses import replace
 
 import fmpy
@@ -16,6 +15,7 @@ from fowtio.study.building.operating_points import check_study
 from model.hydro.coefficients import infinite_added_mass
 from model.state_space.ports import force_ports
 from model.turbine.structure.dampers import Damper
+from validation.tools.third_party import SHARED
 
 pytestmark = pytest.mark.extended
 
@@ -92,12 +92,10 @@ def test_fmu_with_locked_motions(tmp_path, cli):
     assert 0 < series["Platform.Pitch"].std() < np.radians(1)
 
 
-@pytest.mark.skipif("FOWTIO_EXTERNAL" not in os.environ, reason="FOWTIO_EXTERNAL is not set")
+@pytest.mark.reference("reference/external/focal_c4")
 def test_modes_of_focal():
     """The deck has dampers, and its controller brings the pitch mode close to that of yaw."""
-    modes = (
-        check_study(f"{os.environ['FOWTIO_EXTERNAL']}/focal_c4/deck/FOCAL_C4.fst").points[0].modes
-    )
+    modes = check_study(SHARED / "reference/external/focal_c4/deck/FOCAL_C4.fst").points[0].modes
     assert modes.frequency_infinite == pytest.approx(modes.frequency, rel=0.2)  # added mass only
     pitch, yaw = (modes.frequency[modes.names.index(name)] for name in ("pitch", "yaw"))
     assert abs(pitch / yaw - 1) > 0.02  # two eigenvalues, not the same one twice

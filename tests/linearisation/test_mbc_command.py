@@ -1,10 +1,8 @@
 """`fowtio mbc` and the Campbell diagram, on files that OpenFAST and FAST v7 wrote."""
 
 import json
-import os
 import shutil
 from dataclasses import replace
-from pathlib import Path
 
 import numpy as np
 import pytest
@@ -13,9 +11,9 @@ from scipy.io import loadmat
 import fowtio
 from fowtio.formats.openfast.fast7 import read_records
 from fowtio.results.report.campbell import campbell_chart
+from validation.tools.third_party import SHARED
 
-third_party = pytest.mark.skipif("FOWTIO_FORMATS" not in os.environ, reason="no FOWTIO_FORMATS")
-FORMATS = Path(os.environ.get("FOWTIO_FORMATS", ""))
+FORMATS = SHARED / "formats"
 
 
 def frequencies(diagram, point=0):
@@ -109,7 +107,7 @@ def test_model_and_linearisation_use_the_same_names(oc4_folder):
     assert "Edge 1, backward whirl" in {text for *_, text in chart.panels[-1].plots[0].texts}
 
 
-@third_party
+@pytest.mark.reference("formats")
 def test_matrices_and_modes_equal_those_of_nrel():
     (point,) = fowtio.mbc(FORMATS / "fast7/test01.lin").points
     nrel = loadmat(FORMATS / "fast7/test01_mbc.mat")
@@ -122,7 +120,7 @@ def test_matrices_and_modes_equal_those_of_nrel():
     assert point.modes.damping_ratio == pytest.approx(nrel["MBC_DampingRatio"][order, 0], rel=1e-4)
 
 
-@third_party
+@pytest.mark.reference("formats")
 def test_beamdyn_modes_are_those_of_elastodyn():
     """Both files have the NREL 5 MW turbine; the mean of the whirling modes hardly depends on Ω."""
     beam, modal = (

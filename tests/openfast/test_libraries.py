@@ -1,7 +1,6 @@
 """Native libraries, listed changes and confinement of `fowtio openfast`."""
 
 import json
-import os
 import re
 import shutil
 import subprocess
@@ -21,6 +20,7 @@ from fowtio.openfast.controller import compile_baseline
 from fowtio.openfast.runs import Plan, find_program, write_runs
 from fowtio.resources import case_folder
 from fowtio.study.study_file import load
+from validation.tools.third_party import SHARED
 
 pytestmark = pytest.mark.extended
 
@@ -168,7 +168,7 @@ def pitches_at_overspeed(path: Path) -> None:
     assert pitch[-1] > max(pitch[0], 0.2)
 
 
-@pytest.mark.skipif("FOWTIO_DECKS" not in os.environ, reason="FOWTIO_DECKS is not set")
+@pytest.mark.reference("decks")
 @pytest.mark.skipif(shutil.which("openfast") is None, reason="OpenFAST is not installed")
 @pytest.mark.parametrize(
     "parts",
@@ -179,7 +179,7 @@ def pitches_at_overspeed(path: Path) -> None:
 )
 def test_public_decks_run_in_openfast(tmp_path, parts):
     script = Path(__file__).parents[2] / "validation" / "scripts" / "decks_in_openfast.py"
-    command = [sys.executable, script, os.environ["FOWTIO_DECKS"], tmp_path, *parts]
+    command = [sys.executable, script, SHARED / "decks", tmp_path, *parts]
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
     assert done.stdout.count("ran 10 s") >= max(len(parts), 1)

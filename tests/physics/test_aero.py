@@ -2,7 +2,6 @@
 forces by differences, OpenFAST's linearisations.
 """
 
-import os
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
@@ -37,6 +36,7 @@ from model.turbine.aero.performance import (
 )
 from model.turbine.structure.matrices import structural_matrices
 from model.turbine.structure.tower import TOWER_MODES, tower_modes
+from validation.tools.third_party import SHARED
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 TURBINE = VALIDATION / "oc4_deepcwind" / "linearisation" / "turbine"
@@ -439,10 +439,7 @@ def test_gradient_arm_against_openfast(linearised):
         )
 
 
-@pytest.mark.reference
-@pytest.mark.skipif(
-    "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
-)
+@pytest.mark.reference("formats")
 @pytest.mark.parametrize("speed", [8.0, 11.0, 18.0, 24.0])
 def test_a_real_table_against_openfast(linearised, speed):
     """The NREL 5 MW table of the ROSCO toolbox (another blade-element code, other losses) against
@@ -451,9 +448,7 @@ def test_a_real_table_against_openfast(linearised, speed):
     lin = linearised[speed]
     deck = read_elastodyn(TURBINE / f"U{speed:02.0f}" / "ElastoDyn.dat", G)
     structure = deck.structure
-    table = read_rotor_table(
-        Path(os.environ["FOWTIO_FORMATS"]) / "rotor_tables" / "Cp_Ct_Cq.NREL5MW.txt"
-    )
+    table = read_rotor_table(SHARED / "formats/rotor_tables" / "Cp_Ct_Cq.NREL5MW.txt")
     performance = rotor_performance(table, structure.rotor.diameter / 2, 1.225)
     d = rotor_derivatives(performance, speed, deck.rotor_speed, deck.blade_pitch)
     t = operating_turbine(structure, ("tower_fa1",), d)
@@ -468,18 +463,13 @@ def test_a_real_table_against_openfast(linearised, speed):
     )
 
 
-@pytest.mark.reference
-@pytest.mark.skipif(
-    "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
-)
+@pytest.mark.reference("formats")
 def test_schedule_of_a_real_table():
     """Jonkman 2007, table 7-1 (NREL 5 MW): pitch 8.70, 14.92 and 22.35 deg at 14, 18 and 24 m/s
     with 12.1 rpm and 5.2966 MW on the rotor; the table, of another code, gives them within half a
     degree.
     """
-    table = read_rotor_table(
-        Path(os.environ["FOWTIO_FORMATS"]) / "rotor_tables" / "Cp_Ct_Cq.NREL5MW.txt"
-    )
+    table = read_rotor_table(SHARED / "formats/rotor_tables" / "Cp_Ct_Cq.NREL5MW.txt")
     s = operating_schedule(
         rotor_performance(table, 62.94, 1.225),
         [8.0, 14.0, 18.0, 24.0],

@@ -1,8 +1,6 @@
 """Gains under ROSCO's names: their tuning, their change in Python, and the written file."""
 
-import os
 from dataclasses import replace
-from pathlib import Path
 
 import numpy as np
 import pytest
@@ -10,6 +8,7 @@ import pytest
 import fowtio
 from fowtio.formats.openfast.discon import read_discon, with_gains
 from validation.scripts import controller_tuning
+from validation.tools.third_party import SHARED
 
 
 @pytest.fixture(scope="module")
@@ -17,12 +16,10 @@ def model(oc4_folder):
     return fowtio.build(oc4_folder / "input" / "operating.fst")
 
 
-@pytest.mark.skipif("FOWTIO_EXTERNAL" not in os.environ, reason="FOWTIO_EXTERNAL is not set")
+@pytest.mark.reference("reference/controller_tuning")
 def test_the_schedules_that_rosco_ships():
     """The toolbox differentiates the rotor table on its grid, and fowtio a spline through it."""
-    found = controller_tuning.gains(
-        Path(os.environ["FOWTIO_EXTERNAL"]).parent / "controller_tuning"
-    )
+    found = controller_tuning.gains(SHARED / "reference/controller_tuning")
     assert (found[["PC_GS_KP [%]", "PC_GS_KI [%]"]] < 5).all(axis=None)
     assert found.loc["iea15", "Fl_Kp [s]"] == pytest.approx(-9.1984, rel=0.05)
 

@@ -1,7 +1,6 @@
 """Raw model tests, tables of spectra and RAOs, and the agreement of all statements of a verdict."""
 
 import json
-import os
 import re
 from dataclasses import replace
 from pathlib import Path
@@ -18,6 +17,7 @@ from fowtio.validation.criteria import Check, negligible, small_difference
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation, validate_study
+from validation.tools.third_party import SHARED
 
 pytestmark = pytest.mark.extended
 
@@ -200,11 +200,10 @@ def test_the_hub_wind_is_that_along_the_wind_direction(results, frame):
     assert "Wind1VelY" in alone.findings[-1].text
 
 
-@pytest.mark.reference
-@pytest.mark.skipif("FOWTIO_EXTERNAL" not in os.environ, reason="FOWTIO_EXTERNAL is not set")
+@pytest.mark.reference("reference/external/basin_waves")
 def test_the_documented_basin_study(tmp_path):
     """The raw file gives σ of the records that were processed independently, to their 3 digits."""
-    folder = Path(os.environ["FOWTIO_EXTERNAL"]).resolve() / "basin_waves"
+    folder = SHARED / "reference/external/basin_waves"
     page = (Path(__file__).parents[2] / "docs/how-to/reference_data.md").read_text()
     (tmp_path / "raw.fowt").write_text(re.search(r"-+ FOWTIO STUDY.*?\nEND", page, re.DOTALL)[0])
     for name in ("deck", "model_scale.csv"):

@@ -3,12 +3,11 @@
     python validation/moorings/compare.py [--moordyn] [CASE ...]
 
 This prints the table of docs/how-to/moorings.md. `--moordyn` runs the driver first and stores its
-statistics in reference.json, which takes 20 minutes for all cases. FOWTIO_EXTERNAL names the folder
-that holds NREL's reference designs in `ropes_and_cables`.
+statistics in reference.json, which takes 20 minutes for all cases. All cases but `network` need
+NREL's reference designs; see validation/third_party.toml.
 """
 
 import json
-import os
 import sys
 import tempfile
 from dataclasses import replace
@@ -22,9 +21,10 @@ import fowtio
 from fowtio.forces import Force, LinearTerms
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.resources import case_folder
+from validation.tools.third_party import SHARED
 
 FOLDER = Path(__file__).parent
-NREL = Path(os.environ.get("FOWTIO_EXTERNAL", "")) / "ropes_and_cables"
+NREL = SHARED / "reference/external/ropes_and_cables"
 
 
 class Case(NamedTuple):
