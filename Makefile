@@ -37,12 +37,9 @@ $(VENV)/.fmu: $(VENV)/.installed
 	@$(INSTALL) -e ".[fmu]"
 	@touch $@
 
-# An OpenFAST deck to a report; .lin, MAP++ and WAMIT files against OpenFAST; the deck to a checked FMU
+# From .lin, MAP++ and WAMIT files to responses, their validation and an FMU
 demo: $(VENV)/.fmu
-	$(BIN)/fowtio run validation/oc4_deepcwind/oc4.fowt -o $(OUT)/oc4
-	$(BIN)/fowtio validate validation/oc4_deepcwind/oc4_files.fowt -o $(OUT)/validation
-	$(BIN)/fowtio fmu validation/oc4_deepcwind/input/oc4.fst --check -o $(OUT)/oc4.fmu
-	@echo "Results: $(OUT)/oc4/report.html, $(OUT)/validation/validation.html, $(OUT)/oc4.fmu"
+	@$(BIN)/python validation/demo.py "$(OUT)"
 
 test: $(VENV)/.tested
 	$(BIN)/ruff check .

@@ -25,6 +25,7 @@ import fowtio.forces
 from fowtio.cli import app
 from fowtio.formats.openfast.output import read_output
 from model.environment.metocean.joint_distribution import sample
+from validation import demo
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = {path.stem: path for path in [*sorted((ROOT / "docs").rglob("*.md")), ROOT / "README.md"]}
@@ -276,13 +277,18 @@ def test_commands_run(commands, examples, own_files, cli):
         _run(cli, command)
 
 
-@pytest.mark.slow
-def test_demo_runs(examples, cli):
-    recipe = (ROOT / "Makefile").read_text().replace("$(OUT)", "results")
-    for line in re.findall(r"^\t\$\(BIN\)/fowtio (.+)$", recipe, re.M):
-        assert cli(*line.split()).code == 0, line
-    promised = re.search(r'"Results: (.+)"', recipe)[1].split(", ")
-    assert [file for file in promised if not Path(file).is_file()] == []
+@pytest.mark.extended
+def test_the_demo_leaves_no_doubt(tmp_path, cli):
+    for step in demo.steps(demo.EXAMPLE, tmp_path):
+        result = cli(*step.arguments)
+        assert result.code == 0, result.err or result.out
+        assert not re.search(
+            "warning|not checked|inconclusive|outside", result.out + result.err, re.I
+        )
+        assert step.result.is_file()
+    report = (tmp_path / "oc4" / "report.html").read_text(encoding="utf-8")
+    assert report.index("Hull, turbine and mooring lines") < report.index('<div class="cards">')
+    assert "line 2, storm" in report  # the card of the largest tension
 
 
 @pytest.mark.parametrize(

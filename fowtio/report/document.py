@@ -132,6 +132,8 @@ class Cover:
         Kind of analysis, and the study or file that was analysed.
     lead : str
         Opening paragraph.
+    portrait : Figures or None
+        A figure above the cards, small enough for the first screen.
     one_page : bool
         The cover is printed as a page of its own, and errors and warnings follow it.
     inputs : sequence of Path
@@ -145,6 +147,7 @@ class Cover:
     commission: Commission | None = None
     lead: str = ""
     verdicts: Sequence[Verdict] = ()
+    portrait: Figures | None = None
     cards: Sequence[Card] = ()
     tables: Sequence[Block] = ()
     one_page: bool = False

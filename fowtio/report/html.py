@@ -76,6 +76,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
     alerts = [
         replace(a, message=first.worded(str(a), a.severity.capitalize()), remedy="") for a in causes
     ]
+    portrait = page.blocks([cover.portrait])
     tables = page.blocks(
         replace(t, note=first.worded(t.note, t.title)) if isinstance(t, Table) else t
         for t in cover.tables
@@ -97,6 +98,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         verdicts=verdicts,
         alerts=_serious_html(alerts),
         plausibility=plausibility(document.alerts),
+        portrait=portrait,
         tables=tables,
         notes=len(sections) - 1 if any(each.items for each in notes) else None,
         sections=sections,

@@ -129,6 +129,8 @@ class Table:
         Name of the load case, if the table shows a single one.
     digits : int or None
         Significant digits beyond which decimals are omitted.
+    whole : bool
+        The terminal omits no row, because the table holds a verdict or an optimum.
     """
 
     name: str
@@ -138,6 +140,7 @@ class Table:
     note: str = ""
     case: str = ""
     digits: int | None = None
+    whole: bool = False
 
     def __post_init__(self):
         for row in self.rows:

@@ -23,6 +23,7 @@ from fowtio.report.document import EXPLORER, Block, Bullets, Document, Rows, Ver
 from fowtio.report.table import MARK, Table, has_mark, marked
 
 _WIDEST, _SCREEN = 120, 45  # characters and lines
+_FEWEST_ROWS, _MOST_ROWS = 3, 32  # of a shortened table or list of alerts
 _DIGITS = 4  # significant, of the numbers on one screen
 _FIRST_LINE, _PAUSE = 2.0, 10.0  # s, of progress that is not on a terminal
 _ASCII = dict(
@@ -106,13 +107,15 @@ def to_text(document: Document, *, details: bool = False) -> str:
     """Return a document in the width of the terminal, at most 120 characters.
 
     Without `details`, long tables and lists of alerts are shortened until it fits on one screen.
+    Verdicts and optima are printed whole, even if they need more.
     """
     width = min(shutil.get_terminal_size((_WIDEST, 24)).columns, _WIDEST)
     if details:
         return _text(document, width, None)
     # A narrow terminal gets the rows of a wide one. Lists, such as that of --inputs, stay whole.
-    fitting = (n for n in range(32, 1, -1) if _text(document, _WIDEST, n).count("\n") < _SCREEN)
-    return _text(document, width, next(fitting, 1))
+    limits = range(_MOST_ROWS, _FEWEST_ROWS, -1)
+    fitting = (n for n in limits if _text(document, _WIDEST, n).count("\n") < _SCREEN)
+    return _text(document, width, next(fitting, _FEWEST_ROWS))
 
 
 def _text(document: Document, width: int, limit: int | None, *, is_part: bool = False) -> str:
@@ -154,6 +157,8 @@ def _table(table: Table, width: int, limit: int | None) -> str:
         return ""
     note = table.note
     if limit:
+        if table.whole or len(table.rows) == limit + 1:  # the note would take the place of that row
+            limit = len(table.rows)
         sizes = [[abs(c) if isinstance(c, float) else 0.0 for c in row] for row in table.rows]
         largest = list(np.argmax(sizes, axis=0))
         order = sorted(

@@ -24,6 +24,7 @@ def input_files(model: Model) -> list[Path]:
             files += [*deck.files, *_coefficients(deck)]
     files += [entry.path for entry in (study.turbine, study.rotor) if entry is not None]
     files += filter(None, (study.drift_file, study.parts.mooring, study.parts.elastodyn))
+    files += filter(None, (study.parts.aerodyn, study.parts.controller))
     for reference in study.references:
         files += [part for file in reference.files for part in series_files(file)]
         files += reference.wind_fields

@@ -158,6 +158,9 @@ class Parts:
     elastodyn: Path | None = entry(
         "EDFile", FILE, "ElastoDyn file of the turbine, for a study without a deck", None
     )
+    aerodyn: Path | None = entry(
+        "AeroFile", FILE, "AeroDyn file with blades and aerofoils; it needs EDFile", None
+    )
     controller: Path | None = entry(
         "ControllerFile", FILE, "ROSCO's DISCON.IN; it closes the loop with linearisations", None
     )

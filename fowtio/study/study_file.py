@@ -544,6 +544,9 @@ def load(path: str | Path) -> Study:
     elif contents["turbine"] is not None:
         text = "TurbineFile and RotorTable both give the turbine in wind; name one of them"
         contents.problem("path", text)
+    if contents["aerodyn"] and not contents["elastodyn"]:
+        text = "AeroFile needs EDFile, which gives the rotor's geometry; a Deck names its own"
+        contents.problem("aerodyn", text)
     if contents["controller"] and (rotor or contents["turbine"]):
         text = "ControllerFile would have no effect beside RotorTable or TurbineFile; remove one"
         contents.problem("controller", text)

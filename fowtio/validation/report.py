@@ -112,8 +112,10 @@ def _validation_first(study: StudyValidation) -> list[Validation]:
 def _lead(study: StudyValidation) -> str:
     counts = {use: len(study.cases(use)) for use in (VALIDATION, CALIBRATION)}
     cases = " and ".join(counted(n, f"{use} case") for use, n in counts.items() if n)
+    by_openfast = ["OpenFAST" in comparison.description for comparison in study.comparisons]
+    reference = "OpenFAST" if by_openfast and all(by_openfast) else "reference data"
     return (
-        f"This report compares the frequency-domain model with reference data in {cases}. The"
+        f"This report compares the frequency-domain model with {reference} in {cases}. The"
         " prediction is the result of fowtio run. The replay uses the recorded waves and wind."
     )
 

@@ -91,7 +91,8 @@ def headline(cases: Sequence[Case], use: str = VALIDATION) -> Verdict:
     """Return the verdict on the validation cases or the calibration cases, with its reasons."""
     verdict, checks = verdict_of(cases), [check for case in cases for check in case.checks]
     count = Counter(check.verdict for check in checks)
-    parts = [f"Checks: {', '.join(f'{count[v]} {v}' for v in COLOURS)}."]
+    counts = (f"{count[v]} {v}" for v in COLOURS if count[v] or v != INCONCLUSIVE)
+    parts = [f"Checks: {', '.join(counts)}."]
     if not cases:
         parts = ["The study has no reference that is independent of the calibration."]
     if wrong := [case.title for case in cases if case.has_errors]:

@@ -36,11 +36,11 @@ _CHANNEL: Cells = {"Channel": lambda c: c.name, "Unit": lambda c: display_unit(c
 
 def summary(cases: Sequence[Case]) -> Table:
     """Return the verdict and the largest error of each case."""
+    occurring = {check.verdict for case in cases for check in case.checks}
+    verdicts = (PASS, INCONCLUSIVE, FAIL) if INCONCLUSIVE in occurring else (PASS, FAIL)
     rows = []
     for case in cases:
-        counts = [
-            float(sum(c.verdict == v for c in case.checks)) for v in (PASS, INCONCLUSIVE, FAIL)
-        ]
+        counts = [float(sum(c.verdict == v for c in case.checks)) for v in verdicts]
         errors = []
         for stages in ((RAO,), (PREDICTION, DECAY), (REPLAY,)):
             c = largest(c for c in case.checks if c.stage in stages)
@@ -50,11 +50,16 @@ def summary(cases: Sequence[Case]) -> Table:
             verdict += " (reference data)"
         rows.append((case.title, case.use, verdict, *counts, *errors))
     headings = columns(
-        "Case | Use | Verdict | Pass [:.0f] | Inconclusive [:.0f] | Fail [:.0f]",
+        "Case | Use | Verdict",
+        *(f"{verdict.capitalize()} [:.0f]" for verdict in verdicts),
         "Largest error, RAO | Largest error, prediction | Largest error, replay",
     )
     return Table(
-        name="verdicts_by_case", title="Verdicts by case", columns=headings, rows=tuple(rows)
+        name="verdicts_by_case",
+        title="Verdicts by case",
+        columns=headings,
+        rows=tuple(rows),
+        whole=True,
     )
 
 

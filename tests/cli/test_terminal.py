@@ -14,8 +14,9 @@ from typer.main import get_command
 from fowtio import __version__
 from fowtio.alerts import WARNING, Alert
 from fowtio.cli import app
-from fowtio.report.table import Column, Table
-from fowtio.report.terminal import print_document
+from fowtio.report.document import Document
+from fowtio.report.table import Column, Table, columns
+from fowtio.report.terminal import print_document, to_text
 from fowtio.results.report import check_and_modes as assembly
 from fowtio.results.report.run import run_document
 from fowtio.results.study_results import StudyResults
@@ -97,3 +98,10 @@ def test_any_table_fits_and_loses_nothing(table, width):
     # as wide as needed, it is the table in one block
     assert table.fitted(10_000) == str(table)
     assert textwrap.dedent(str(table)).count("─\n") == 1
+
+
+def test_a_verdict_is_printed_whole_beyond_one_screen():
+    rows = tuple((f"criterion {number}",) for number in range(60))
+    table = Table(name="verdict", title="Verdict", columns=columns("Name"), rows=rows)
+    assert to_text(Document(summary=[table])).count("criterion") < 45
+    assert to_text(Document(summary=[replace(table, whole=True)])).count("criterion") == 60

@@ -20,11 +20,11 @@ def study(tmp_path):
 def test_the_written_controller_has_the_reported_margin_and_loads(cli, study, tmp_path):
     controller = study.parent / "input" / "DISCON.IN"
     given = controller.read_bytes()
-    tuned = cli("tune", study, "--omega", 0.15, "--zeta", 1.6, *ONE_CASE, "--json", "-o", tmp_path)
+    tuned = cli("tune", study, "--omega", 0.1, "--zeta", 5, "--json", "-o", tmp_path)
     assert tuned.code == 0, tuned.err
     assert controller.read_bytes() == given
     shutil.copy(tmp_path / "DISCON.IN", controller)
-    again = cli("tune", study, "--no-search", *ONE_CASE, "--json", "-o", tmp_path / "again")
+    again = cli("tune", study, "--no-search", "--json", "-o", tmp_path / "again")
     expected, found = json.loads(tuned.out)["after"], json.loads(again.out)["before"]
     for name in ("modulus_margin", "tower_base_del", "overspeed"):
         assert found[name] == pytest.approx(expected[name], rel=1e-4)  # the file has six digits
@@ -37,6 +37,8 @@ def test_the_search_lowers_the_del_within_its_limits(cli, study, tmp_path):
     assert data["before"]["overspeed"] > 1.19 >= data["after"]["overspeed"]
     assert data["after"]["modulus_margin"] >= 0.3
     assert data["after"]["tower_base_del"] < 0.95 * data["before"]["tower_base_del"]
+    assert max(case["wind_speed"] for case in data["after"]["load_cases"]) == 25
+    assert max(data["after"]["gains"]["PC_GS_KP"]) < 0
     assert "Tower fatigue against overspeed" in (tmp_path / "tuning.html").read_text()
 
 
@@ -52,5 +54,17 @@ def test_the_gains_of_a_land_turbine_make_the_platform_pitch_unstable(cli, study
     options = "--omega", 0.6, "--zeta", 0.7, "--feedback", 0, "--wind-speeds", 13
     result = cli("tune", study.parent / "input" / "operating.fst", *options, "-o", tmp_path)
     assert result.code == 3
-    assert "At 13 m/s the speed loop is unstable in pitch" in result.out
+    assert "m/s the speed loop is unstable in pitch" in result.out
     assert "To use the gains" not in result.out
+
+
+def test_new_gains_are_checked_beyond_the_given_load_case(cli, study, tmp_path):
+    """These gains keep the limit at 12 m/s, but are too weak in high wind."""
+    options = "--omega", 0.1, "--zeta", 2.5, "--case", "op12", "--wind-speeds", 13, "--cut-out", 24
+    result = cli("tune", study, *options, "--json", "--no-figures", "-o", tmp_path)
+    data = json.loads(result.out)
+    overspeed = {case["wind_speed"]: case["overspeed"] for case in data["after"]["load_cases"]}
+    assert overspeed[12] < 1.2 < overspeed[24]
+    assert data["after"]["wind_speeds"][-1]["wind_speed"] == 24
+    assert {alert["code"] for alert in data["alerts"]} == {"overspeed", "gain_sign"}
+    assert result.code == 3

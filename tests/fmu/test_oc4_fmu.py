@@ -1,5 +1,6 @@
 """The embedded OC4 case as an FMU beside the frequency-domain model and OpenFAST."""
 
+import json
 from dataclasses import replace
 from itertools import pairwise
 
@@ -595,3 +596,11 @@ def _assert_responses(parked, lines, omega, band, column):
     # at 2 rad/s and 0.1 s
     assert np.abs(np.abs(ratio) - 1).max() < MAGNITUDE + 0.004
     assert np.abs(np.angle(ratio)).max() < PHASE
+
+
+@pytest.mark.extended
+def test_modes_that_head_seas_do_not_excite_do_not_prevent_the_check(oc4_folder, tmp_path, cli):
+    """Sway would need more than an hour to decay, but it is at rest by symmetry."""
+    deck = oc4_folder / "input" / "oc4.fst"
+    result = cli("fmu", deck, "--inputs", "sea", "--check", "--json", "-o", tmp_path / "oc4.fmu")
+    assert [check["passed"] for check in json.loads(result.out)["checks"]] == [True, True]

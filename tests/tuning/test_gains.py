@@ -1,12 +1,13 @@
 """Gains under ROSCO's names: their tuning, their change in Python, and the written file."""
 
+import re
 from dataclasses import replace
 
 import numpy as np
 import pytest
 
 import fowtio
-from fowtio.formats.openfast.discon import read_discon, with_gains
+from fowtio.formats.openfast.discon import parameters_of_lines, read_discon, with_gains
 from validation.scripts import controller_tuning
 from validation.tools.third_party import SHARED
 
@@ -58,6 +59,34 @@ def test_a_gain_in_python_is_the_same_gain_in_the_file(model, oc4_folder, tmp_pa
     assert {line.split(b"!")[1].split()[0] for line in changed} == {b"PC_GS_KI", b"Fl_Mode"}
 
 
+@pytest.mark.parametrize("notch", [0, 1, 2, 3])
+@pytest.mark.parametrize(("high_pass", "mode"), [("", 1), ("0.01042 ! F_FlHighPassFreq\n", 2)])
+def test_the_feedback_is_switched_on_as_early_versions_require(
+    oc4_folder, tmp_path, notch, high_pass, mode
+):
+    """The conditions are those of CheckInputs in ROSCO's ReadSetParameters.f90, up to 2.8."""
+    text = (oc4_folder / "input" / "DISCON.IN").read_text(encoding="utf-8")
+    text = re.sub(r"(?m)^.*! (VS_ConstPower|F_NumNotchFilts|F_\w+Notch_N|Fl_Mode) .*\n", "", text)
+    text += f"{notch} ! F_NotchType\n{2.5 if notch else 0} ! F_NotchCornerFreq\n{high_pass}"
+    text += "0 0.25 ! F_NotchBetaNumDen\n0 ! Fl_Mode\n0 1 ! F_FlCornerFreq\n0 ! Fl_Kp\n"
+    given, tuned = tmp_path / "given.IN", tmp_path / "tuned.IN"
+    given.write_text(text, encoding="utf-8")
+    tuned.write_bytes(with_gains(given, {"Fl_Kp": -6.0, "F_FlCornerFreq": [0.2, 1]}))
+
+    file = parameters_of_lines(tuned, tuned.read_text(encoding="utf-8").splitlines())
+    assert len(file.lines) == len(text.splitlines())  # these versions read by position
+    assert file.integer("Fl_Mode") == mode
+    assert file.integer("F_NotchType") > 1
+    assert file.number("F_NotchCornerFreq") > 0
+
+    # The tuning analyses the filters of the given file, so the written one must act alike.
+    before, after = (read_discon(path).controller for path in (given, tuned))
+    omega = np.geomspace(0.01, 10.0, 20)
+    assert after.floating.rotational
+    assert after.floating.filter(omega) == pytest.approx(before.floating.filter(omega))
+    assert after.notches(omega) == pytest.approx(before.notches(omega))
+
+
 def test_a_model_without_a_controller_has_no_gains(oc4):
     assert oc4.model.gains == {}
     with pytest.raises(fowtio.ModelError, match="no such controller"):
@@ -74,6 +103,7 @@ def test_a_model_without_a_controller_has_no_gains(oc4):
         ({"omega": -0.2, "zeta": 1.0}, "omega is -0.2"),
         ({"omega": 0.2, "zeta": np.nan}, "zeta is nan"),
         ({"overspeed": 0.2}, "overspeed"),
+        ({"cut_out": 9.0}, "cut-out wind speed is 9"),
     ],
 )
 def test_wrong_targets(model, arguments, message):
@@ -94,5 +124,6 @@ def test_on_a_fixed_foundation_the_rotor_speed_has_the_targets(model):
     study = model.source.study
     fixed = fowtio.build(replace(study, dofs=("heave",)))
     tuned = fowtio.tune(fixed, omega=0.2, zeta=0.9, wind_speeds=[18.0, 22.0]).after
-    for poles in tuned.poles:
+    for wind in (18.0, 22.0):
+        poles = tuned.poles[tuned.wind_speeds.index(wind)]
         assert poles["rotor_speed"] == pytest.approx((0.2, 0.9), rel=0.15)

@@ -160,10 +160,11 @@ def critical(folder: str) -> pd.DataFrame:
     return pd.DataFrame(rows).T
 
 
-def tuned(folder: str, overspeed: str = "1.2") -> pd.DataFrame:
+def tuned(folder: str, *targets: str) -> pd.DataFrame:
     """Return DEL and maximum speed in one hour of the same wind and waves, before and after."""
     study = fowtio.load(STUDY)
-    tuning, rows = fowtio.tune(fowtio.build(study), overspeed=float(overspeed)), {}
+    given = dict(zip(("omega", "zeta", "feedback", "corner"), map(float, targets), strict=False))
+    tuning, rows = fowtio.tune(fowtio.build(study), **given), {}
     print(tuning.after.targets)
     plan = Plan(cases=[case.name for case in tuning.cases], duration=3600.0, transient=200.0)
     for label, trial in {"before": tuning.before, "after": tuning.after}.items():

@@ -20,7 +20,7 @@ _NO_WIND_LOADS = Alert(
     severity=WARNING,
     code="wind",
     message="The parked turbine has no wind loads, because the model has no AeroDyn data.",
-    remedy="Name a Deck with AeroDyn's files for load cases with a parked rotor in wind.",
+    remedy="Name AeroDyn's file (AeroFile) or a Deck for load cases with a parked rotor in wind.",
     effect=1.0,
 )
 

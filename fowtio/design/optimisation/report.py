@@ -62,7 +62,7 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
             cards=_cards(result),
         ),
         alerts=_alerts(result, findings),
-        summary=[optima, searches],
+        summary=[replace(optima, whole=True), searches],
         sections=_sections(result, findings, shown),
         sheets=list(shown.items()),
         drawings=lambda: _drawings(result, findings),

@@ -95,7 +95,7 @@ def _trial_data(trial: Trial) -> dict:
 
 
 def _margin_table(trials: dict[str, Trial]) -> Table:
-    names = [name for name in _MODES if name in trials["Before"].poles[0]]
+    names = [name for name in _MODES if all(name in t.poles[0] for t in trials.values())]
     rows = []
     for label, trial in trials.items():
         for speed, loop, poles in zip(trial.wind_speeds, trial.margins, trial.poles, strict=True):
@@ -117,6 +117,7 @@ def _margin_table(trials: dict[str, Trial]) -> Table:
         note="Speed is the mode of the rotor speed. The gain margin is the nearest factor on"
         " PC_GS_KP and PC_GS_KI at which the stability changes. A negative modulus or phase margin"
         " means that the loop is unstable.",
+        whole=True,
     )
 
 
@@ -333,7 +334,7 @@ def _drawings(tuning: Tuning, trials: dict[str, Trial]) -> Iterator[Drawing]:
         name="schedules",
         group="gains",
         title="Gain schedules of the blade pitch controller",
-        caption="The gains have the signs and units of ROSCO's input file, so both are negative.",
+        caption="The gains have the signs and units of ROSCO's input file.",
         figure=_schedule_chart(trials),
     )
     yield Drawing(
@@ -381,6 +382,7 @@ def tuning_document(tuning: Tuning) -> Document:
                 closing.append(f"To use the gains, copy the new DISCON.IN over {path}.")
         else:
             closing.append("The controller has no DISCON.IN; --json prints all gains.")
+    final = {"After": trials["After"]} if "After" in trials else trials
     margins = _margin_table(trials)
     changes = [_response_table(tuning, trials), _gain_table(trials)]
     data = {
@@ -391,7 +393,8 @@ def tuning_document(tuning: Tuning) -> Document:
         name="tuning",
         title=origin(model)["title"],
         alerts=alerts,
-        summary=[margins, changes[0]],
+        summary=[_margin_table(final), _response_table(tuning, final), _gain_table(trials)],
+        details=[margins, changes[0]] if final != trials else (),
         closing=closing,
         cover=Cover(
             kind="Tuning of the controller",

@@ -34,6 +34,8 @@ SEEDS = 6  # of the simulated load case; their scatter gives the standard error
 MORE_SEEDS = 18  # if a statistic fails; its standard error, and so its limit, is then smaller
 TRANSIENT = 600.0  # s before each record, at least: about five periods of surge
 STANDARD_ERRORS = 3.0  # by which a statistic may exceed its tolerance
+_AT_REST = 1e-4  # of the largest σ with the same unit; smaller values are errors of the fits
+_LEAST_SHARE = 0.05  # of the σ of a channel; a smaller transient changes it by about 0.1 %
 _STEADY = {"Wind.TurbulenceIntensity": 0.0, "Rotor.PeriodicLoads": 0.0}
 
 
@@ -199,11 +201,33 @@ def _not_simulated(exported: Exported) -> str:
 
 
 def _transient(exported: Exported) -> float:
-    """Return the time [s] in which all modes decay to 2 %, unless turbulence excites them too."""
+    """Return the time [s] in which excited modes decay to 2 %, unless turbulence keeps them up."""
     if exported.linearised.point.wind is not None:
         return TRANSIENT
-    decay = exported.description.points[exported.linearised.own].decay.min(initial=np.inf)
+    decay = _decay_of_excited_modes(exported).min(initial=np.inf)
     return max(4 / max(decay, 1e-9), TRANSIENT)
+
+
+def _decay_of_excited_modes(exported: Exported) -> np.ndarray:
+    """Return the decay rates [1/s] of the oscillating modes that show in the compared channels.
+
+    No mode can move a channel much more than its σ. A channel at rest, such as sway in head seas,
+    therefore limits the amplitude of its modes, and with it their share in all other channels.
+    """
+    linearised = exported.linearised
+    modes = exported.description.points[linearised.own]
+    outputs = linearised.spaces[linearised.own].outputs
+    statistics = linearised.result.statistics
+    statistics = statistics.select([name for name in statistics.names if name in outputs])
+    same_unit = np.equal.outer(statistics.units, statistics.units)
+    std = np.maximum(statistics.std, _AT_REST * (same_unit * statistics.std).max(axis=1))
+
+    pairs = modes.c[[outputs.index(name) for name in statistics.names], len(modes.real) :]
+    shapes = np.hypot(pairs[:, ::2], pairs[:, 1::2])  # (channels, modes)
+    per_std = shapes / np.where(std > 0, std, np.inf)[:, None]
+    is_compared = np.isin(statistics.names, _moving_channels(exported))
+    in_compared = per_std[is_compared].max(axis=0, initial=0.0)
+    return modes.decay[in_compared > _LEAST_SHARE * per_std.max(axis=0)]
 
 
 def simulate_load_case(

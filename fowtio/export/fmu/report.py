@@ -41,7 +41,7 @@ def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Doc
         summary=[
             Rows("", list(_export_rows(exported))),
             _error_table(complete.statistics, exported.errors),
-            Rows("checks", checks),
+            Rows("Checks", checks),
         ],
         data=data,
         passed=all(f.passed is not False for f in findings)
@@ -71,7 +71,10 @@ def _error_table(found: Statistics, errors: Sequence[ChannelError]) -> Table | N
         "where they are largest."
     )
     title = "Comparison with fowtio run"
-    table = Table(name="errors", title=title, columns=headings, rows=tuple(rows), note=note)
+    fails = any(error.excess > 1 for error in errors)
+    table = Table(
+        name="errors", title=title, columns=headings, rows=tuple(rows), note=note, whole=fails
+    )
     return table if rows else None
 
 

@@ -85,14 +85,19 @@ def _tower(source: InputFile) -> TowerDrag:
 
 
 def read_dynamic_inflow(deck: Deck) -> DynamicInflow | None:
-    """Delay of the wake that a deck asks for, None for a wake in equilibrium.
-
-    AeroDyn up to OpenFAST 3 asks for it with WakeMod 2 or 12, later versions with DBEMT_Mod alone.
-    """
+    """Return the `dynamic_inflow_of` a deck."""
     try:
         source = _aerodyn(deck)
     except FormatError:  # the account reports a missing file
         return None
+    return dynamic_inflow_of(source)
+
+
+def dynamic_inflow_of(source: InputFile) -> DynamicInflow | None:
+    """Return the delay of the wake in AeroDyn's file; None for a wake in equilibrium.
+
+    AeroDyn up to OpenFAST 3 asks for it with WakeMod 2 or 12, later versions with DBEMT_Mod alone.
+    """
     model = source.integer("DBEMT_Mod", 0)
     old, new = source.integer("WakeMod", 2), source.integer("Wake_Mod", 1)
     if model <= 0 or old % 10 != 2 or new == 0:

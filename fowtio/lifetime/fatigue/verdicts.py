@@ -127,7 +127,7 @@ def verdict_table(criteria: Collection[Criterion], label: Callable[[LoadCase], s
         "Verdict": lambda row: row.remark,
     }
     note = "Lives and tensions include their safety factors. ▲: the criterion cannot be judged."
-    return table_of("criteria", "Design verdict", criteria, cells, note)
+    return replace(table_of("criteria", "Design verdict", criteria, cells, note), whole=True)
 
 
 def _shown(value: float | None, unit: str) -> float | None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -50,7 +51,7 @@ def linearise_document(made: Linearisations, source: Path) -> Document:
         name="linearise",
         title=f"Linearisations of {source.name}",
         cover=Cover(kind="OpenFAST linearisation", origin=source.name, tables=[table]),
-        summary=[table],
+        summary=[replace(table, whole=True)],
         closing=[Verbatim("\n".join(steps))],
         sections=[Section("Assumptions and limits", [Bullets("", _LINEARISE_LIMITS)])],
         data={"operating_points": made.points, "study": made.study},

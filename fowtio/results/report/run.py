@@ -141,6 +141,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             commission=source.study.commission if source else None,
             lead=_lead(results),
             verdicts=[plausibility(results.alerts)],
+            portrait=Figures(group="system"),
             cards=_cards(results, loads),
             tables=(tables.summary(loads), tables.main_loads(loads), tables.conditions(results)),
             inputs=input_files(results.model),
@@ -219,10 +220,7 @@ def _sections(results: StudyResults, members: Sequence[MemberCheck]) -> list[Sec
             [Figures(group="members"), member_table(members, _MEMBERS) if members else None],
         ),
         Section("Moorings", [tables.mooring_tensions(results, loads), cable_table(loads)]),
-        Section(
-            "Model",
-            [Figures(group="system"), _description(results), Figures(group="hull"), assumptions],
-        ),
+        Section("Model", [_description(results), Figures(group="hull"), assumptions]),
         Section("Conventions and units", [Bullets("", _CONVENTIONS)]),
     ]
 

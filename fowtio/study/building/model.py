@@ -100,6 +100,8 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
     entries = account("main", deck.path, record, has_controller=deck.has_controller) if deck else ()
     if deck is None and (elastodyn := source.study.parts.elastodyn):
         entries = account("elastodyn", elastodyn, record)
+    if aerodyn := source.study.parts.aerodyn:
+        entries += account("aerodyn", aerodyn, record)
     entries += tuple(e for e in _of_linearised_decks(source, record) if e not in entries)
     if controller := source.study.parts.controller:
         kept = (entry for entry in entries if entry.module != "rosco")

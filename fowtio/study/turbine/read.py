@@ -15,7 +15,12 @@ from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import CaseError, FormatError, ModelError, Problem
-from fowtio.formats.deck.aerodyn import read_aerodynamics, read_dynamic_inflow
+from fowtio.formats.deck.aerodyn import (
+    aerodynamics_of,
+    dynamic_inflow_of,
+    read_aerodynamics,
+    read_dynamic_inflow,
+)
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.turbine.controller import deck_controller
 from fowtio.formats.openfast.discon import read_discon, read_parameters
@@ -57,6 +62,8 @@ def with_turbine(
     except FormatError as error:
         if (deck and deck.aerodynamics) or any(case.parked for case in study.cases):
             notes.append(f"AeroDyn's blades and tower are not used: {error}")
+    if study.parts.aerodyn and study.parts.elastodyn:
+        model = _with_blade_data(model, study.parts.aerodyn, study.parts.elastodyn)
     controller, table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController)
     points, rotors = _linearised(model, study, deck, known, files, closed_loop)
@@ -82,7 +89,7 @@ def with_turbine(
         table=read_rotor_table(table) if table else None,
         loads=study.options.rotor_loads if closed_loop or study.rotor is None else "table",
         linearised=tuple(rotor.derivatives(ratio) for rotor in rotors),
-        inflow=_dynamic_inflow(deck, study.options.inflow),
+        inflow=_dynamic_inflow(study, deck),
         control_step=_control_step(deck) if deck else ControlledTurbine.control_step,
     )
     if model.aerodynamics is None and rotors:
@@ -99,6 +106,16 @@ def with_turbine(
     notes += _inertia_alerts(model, rotors)
     turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
     return replace(model, turbines=turbines, controller=controller), notes
+
+
+def _with_blade_data(model: Model, aerodyn: Path, elastodyn: Path) -> Model:
+    """Return a model with the blades, the tower drag and the air of AeroDyn's file."""
+    source = read_input(aerodyn)
+    return replace(
+        model,
+        aerodynamics=aerodynamics_of(source, read_input(elastodyn).number("HubRad")),
+        air_density=source.number("AirDens", model.air_density),
+    )
 
 
 def _linearised(
@@ -214,7 +231,8 @@ def _controller(
     """
     if path := study.parts.controller:
         discon = read_discon(path)
-        if discon.performance_file is None and not (deck and deck.aerodynamics):
+        has_blade_data = study.parts.aerodyn or (deck and deck.aerodynamics)
+        if discon.performance_file is None and not has_blade_data:
             name = read_parameters(path).text("PerfFileName", "none")
             hint = "Put the table beside this file, or correct PerfFileName"
             raise FormatError(path, None, "the rotor performance table", f"no file {name}", hint)
@@ -244,7 +262,10 @@ def _controller(
     return RotorSchedule(**values), study.rotor.path
 
 
-def _dynamic_inflow(deck: Deck | None, wanted: str) -> DynamicInflow | None:
+def _dynamic_inflow(study: Study, deck: Deck | None) -> DynamicInflow | None:
+    wanted = study.options.inflow
+    if wanted == "deck" and study.parts.aerodyn:
+        return dynamic_inflow_of(read_input(study.parts.aerodyn))
     if wanted == "deck" and deck is not None:
         return read_dynamic_inflow(deck)
     return None if wanted == "equilibrium" else DynamicInflow()

@@ -61,7 +61,7 @@ def calibration_document(result: Calibration, path: Path) -> Document:
         alerts=[*result.alerts, *validation.alerts],
         summary=[
             lead,
-            coefficients,
+            replace(coefficients, whole=True),
             findings(result.fitted_cases),
             *(f"{v.title}. {v.reason}" for v in verdicts),
             *advice,
