@@ -77,10 +77,6 @@ class OutputError(FowtioError):
     """A write is refused: it would leave the output folder, or the format cannot hold the data."""
 
 
-class RotorSimulationError(ModelError):
-    """The simulation of rotor and controller in turbulence diverges or does not settle."""
-
-
 class OperatingPointError(ModelError):
     """The turbine has no operating point at a wind speed [m/s]."""
 

@@ -57,7 +57,8 @@ def steps(example: Path, out: Path) -> list[Step]:
         Step(
             "Co-simulation",
             "FMPy steps the FMU through the waves and the rotor-averaged wind of an OpenFAST"
-            " simulation at 18 m/s, and the two sets of time series are compared.",
+            " simulation at 18 m/s, and the two sets of time series are compared. That simulation"
+            " has no drag on the tower, so its mean surge is smaller.",
             ["simulate", fmu, "--elevation", record, "-o", out / "cosimulation"],
             out / "cosimulation" / "series.png",
         ),

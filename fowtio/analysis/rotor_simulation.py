@@ -20,7 +20,7 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import point_channels
 from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.cache import content_key, stored
-from fowtio.errors import RotorSimulationError
+from fowtio.errors import ModelError
 from fowtio.progress import log
 from model.dynamics.excitation import calm, wave_headings
 from model.dynamics.settings import Settings
@@ -201,7 +201,7 @@ def rotor_simulations(
 
     Raises
     ------
-    RotorSimulationError
+    ModelError
         The floater has no solution in a reference sea.
     """
     if point.controlled is None or not point.controlled.wind_std:
@@ -213,7 +213,7 @@ def rotor_simulations(
         try:
             yield simulator.shared(case.seas)
         except ValueError as error:
-            raise RotorSimulationError(
+            raise ModelError(
                 f"load case {case.name!r}: the rotor simulation failed; check the load case, the"
                 f" controller and the moorings: {error}"
             ) from None

@@ -20,7 +20,8 @@ def study(tmp_path):
 def test_the_written_controller_has_the_reported_margin_and_loads(cli, study, tmp_path):
     controller = study.parent / "input" / "DISCON.IN"
     given = controller.read_bytes()
-    tuned = cli("tune", study, "--omega", 0.1, "--zeta", 5, "--json", "-o", tmp_path)
+    targets = "--omega", 0.1, "--zeta", 5.2, "--feedback", 2, "--corner", 0.45
+    tuned = cli("tune", study, *targets, "--json", "-o", tmp_path)
     assert tuned.code == 0, tuned.err
     assert controller.read_bytes() == given
     shutil.copy(tmp_path / "DISCON.IN", controller)
@@ -60,7 +61,7 @@ def test_the_gains_of_a_land_turbine_make_the_platform_pitch_unstable(cli, study
 
 def test_new_gains_are_checked_beyond_the_given_load_case(cli, study, tmp_path):
     """These gains keep the limit at 12 m/s, but are too weak in high wind."""
-    options = "--omega", 0.1, "--zeta", 2.5, "--case", "op12", "--wind-speeds", 13, "--cut-out", 24
+    options = "--omega", 0.1, "--zeta", 1.8, "--case", "op12", "--wind-speeds", 13, "--cut-out", 24
     result = cli("tune", study, *options, "--json", "--no-figures", "-o", tmp_path)
     data = json.loads(result.out)
     overspeed = {case["wind_speed"]: case["overspeed"] for case in data["after"]["load_cases"]}

@@ -81,10 +81,14 @@ def test_the_feedback_is_switched_on_as_early_versions_require(
 
     # The tuning analyses the filters of the given file, so the written one must act alike.
     before, after = (read_discon(path).controller for path in (given, tuned))
-    omega = np.geomspace(0.01, 10.0, 20)
+    s = 1j * np.geomspace(0.01, 10.0, 20)
+
+    def response(part):
+        return np.polyval(part.numerator, s) / np.polyval(part.denominator, s)
+
     assert after.floating.rotational
-    assert after.floating.filter(omega) == pytest.approx(before.floating.filter(omega))
-    assert after.notches(omega) == pytest.approx(before.notches(omega))
+    assert response(after.floating.filter) == pytest.approx(response(before.floating.filter))
+    assert response(after.notches) == pytest.approx(response(before.notches))
 
 
 def test_a_model_without_a_controller_has_no_gains(oc4):
@@ -112,10 +116,11 @@ def test_wrong_targets(model, arguments, message):
 
 
 @pytest.mark.extended
-def test_gains_that_let_the_rotor_run_away_give_an_error(oc4_folder):
+def test_gains_that_let_the_rotor_run_away_miss_the_limit(oc4_folder):
     model = fowtio.build(oc4_folder / "oc4_operating.fowt")
-    with pytest.raises(fowtio.ModelError, match="diverges"):
-        fowtio.tune(model, omega=0.02, zeta=0.7, cases=["op18"], wind_speeds=[20.0])
+    tuning = fowtio.tune(model, omega=0.02, zeta=0.7, cases=["op18"])
+    assert "diverges" in tuning.after.responses[tuning.cases[0]]
+    assert tuning.after.overspeed == np.inf
 
 
 @pytest.mark.extended

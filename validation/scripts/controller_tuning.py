@@ -3,7 +3,8 @@
 gains DATA       the schedules against those that ROSCO ships; DATA has the folders iea15 and nrel5
 speed            processor time of the margins and of `fowtio run`
 critical DIR     the platform pitch in OpenFAST below and above the critical gain; five minutes
-tuned DIR [X]    OpenFAST with the given controller and one tuned for the overspeed X; an hour
+tuned DIR [X...] OpenFAST with the given and the tuned controller; an hour. X are omega, zeta,
+                 feedback and corner, which are searched by default.
 focal DATA DIR   the first test of FOCAL's campaign 4, measured and in both programs; half an hour
 """
 
@@ -70,7 +71,15 @@ def speed() -> pd.Series:
         study.write_text("\n".join(x for x in lines if not x.startswith(("op08", "op12"))))
         jobs = {
             "run": [],
-            "tune": ["--no-search", "--wind-speeds", "13:22:1", "--overspeed", "1.3"],
+            "tune": [
+                "--no-search",
+                "--wind-speeds",
+                "13:22:1",
+                "--case",
+                "op18",
+                "--overspeed",
+                "1.3",
+            ],
         }
         times = {name: [] for name in jobs}
         for _ in range(3):

@@ -121,8 +121,8 @@ def _margin_table(trials: dict[str, Trial]) -> Table:
     )
 
 
-def _response_cells(statistics: Statistics | None) -> tuple[float | None, ...]:
-    if statistics is None:
+def _response_cells(statistics: Statistics | str) -> tuple[float | None, ...]:
+    if isinstance(statistics, str):
         return (None,) * 5
     return (
         statistics["TwrBsMyt"].equivalent_range / 1e6,
@@ -172,7 +172,7 @@ def _wind_range(speeds: Sequence[float]) -> str:
 
 def _rotor_speed(trial: Trial) -> str:
     if np.isinf(trial.overspeed):
-        return "the rotor runs away"
+        return "the rotor speed is not known, because a load case has no solution"
     return f"the rotor reaches {trial.overspeed:.3f} times its rated speed"
 
 
@@ -187,8 +187,9 @@ def outcome(tuning: Tuning) -> str:
     if trial.targets is None:
         return f"{text} No trial was better than this controller." if tuning.after else text
     options = " ".join(f"--{name} {value:.3g}" for name, value in trial.targets._asdict().items())
-    change = trial.fatigue / tuning.before.fatigue - 1
-    return f"Tuned with {options}. {text} The tower-base DEL changes by {change:+.1%}."
+    if np.isfinite([trial.fatigue, tuning.before.fatigue]).all():
+        text += f" The tower-base DEL changes by {trial.fatigue / tuning.before.fatigue - 1:+.1%}."
+    return f"Tuned with {options}. {text}"
 
 
 def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
@@ -211,7 +212,10 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
             if tuning.trials
             else "Lower the gains, or search for them.",
         )
-    if too_fast:
+    if isinstance(failure := trial.responses[trial.fastest_case], str):
+        message = f"The limit of the rotor speed could not be checked: {failure}"
+        yield Alert(severity=WARNING, code="overspeed", message=message)
+    elif too_fast:
         least = min(other.overspeed for other in (trial, *tuning.trials))
         yield Alert(
             severity=WARNING,
@@ -299,6 +303,7 @@ def _nyquist_chart(trials: dict[str, Trial], margin: float) -> Chart:
 
 def _trade_off_chart(tuning: Tuning) -> Chart:
     def markers(trials: list[Trial], label: str, **style) -> Curve:
+        trials = [trial for trial in trials if np.isfinite(trial.overspeed)]
         overspeed = np.array([trial.overspeed for trial in trials])
         fatigue = np.array([trial.fatigue for trial in trials]) / 1e6
         return replace(

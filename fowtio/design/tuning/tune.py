@@ -16,10 +16,10 @@ from fowtio.analysis.analyse import analyse
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint, modal_points, named_case
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import Results
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.design.tuning.load_cases import cases_to_cut_out, evenly_spread, pitching_cases
-from fowtio.errors import ModelError, RotorSimulationError, require_type
+from fowtio.errors import ModelError, require_type
 from fowtio.formats.openfast.discon import has_floating_feedback
 from fowtio.progress import entry_point, log
 from model.blocks import Block
@@ -35,6 +35,7 @@ from model.turbine.control.tuning import GenericTuning
 _LOWEST_WIND = 1.1  # of the rated wind speed; nearer to it the blade pitch is mostly at its limit
 _NO_GAIN = 1e-6  # s
 _TRIALS = 20
+_HUGE_DEL = 1e9  # N m; it stands for a trial without a solution until another has one
 # The search varies the logarithms of ω, of ζ ω and of the corner frequency, and the feedback.
 _FIRST_STEP, _LAST_STEP, _FARTHEST = 0.4, 0.05, 1.0
 _RESERVE = np.array([0.02, 0.003])  # of margin and overspeed: the search ends near its constraints
@@ -74,7 +75,8 @@ class Trial:
     fatigue : float
         DEL of the tower-base moment [N m], with equal weights of those load cases.
     responses : mapping
-        The statistics of every load case that was analysed; None if its rotor runs away.
+        The statistics of every load case that was analysed, or why it has no solution.
+        Its overspeed and its DEL are then infinite.
     rated_speed : float
         Of the rotor [rad/s].
     """
@@ -88,7 +90,7 @@ class Trial:
     drag_damping: Sequence[np.ndarray]
     statistics: Sequence[Statistics]
     fatigue: float
-    responses: Mapping[LoadCase, Statistics | None]
+    responses: Mapping[LoadCase, Statistics | str]
     rated_speed: float
 
     __repr__ = brief_repr
@@ -96,7 +98,7 @@ class Trial:
     def overspeed_in(self, case: LoadCase) -> float:
         """Return the expected maximum of the rotor speed in a load case, over the rated speed."""
         statistics = self.responses[case]
-        if statistics is None:
+        if isinstance(statistics, str):
             return np.inf
         return statistics["RotSpeed"].expected_maximum / self.rated_speed
 
@@ -243,7 +245,8 @@ class _Evaluator:
         for name, value in gains.items():
             model = model.with_value(name, value)
         assert isinstance(model.controller, RotorController)
-        results = analyse(model, self.cases, model.settings)
+        outcomes = {case: _solved(model, case) for case in self.cases}
+        results = [result for result in outcomes.values() if not isinstance(result, str)]
         speeds = [point.wind_speed for point in self.points]
         drags = [_drag_damping(results, speed) for speed in speeds]
         margins = []
@@ -255,8 +258,9 @@ class _Evaluator:
                 text = f"the rotor finds no steady state at {point.wind_speed:g} m/s"
                 raise ModelError(f"{text}; choose a lower omega or zeta")
             margins.append(loop.margins(controller, drag))
-        moments = [load.statistics["TwrBsMyt"].equivalent_range for load in results.loads]
-        damage = np.mean(np.power(moments, STEEL_EXPONENT))
+        moments = [load.statistics["TwrBsMyt"].equivalent_range for load in results]
+        all_solved = len(results) == len(outcomes)
+        damage = np.mean(np.power(moments, STEEL_EXPONENT)) if all_solved else np.inf
         return Trial(
             model=model,
             targets=targets,
@@ -265,26 +269,30 @@ class _Evaluator:
             points=() if targets else self.points,
             margins=margins,
             drag_damping=drags,
-            statistics=[load.statistics for load in results.loads],
+            statistics=[load.statistics for load in results],
             fatigue=float(damage ** (1 / STEEL_EXPONENT)),
-            responses={
-                case: load.statistics for case, load in zip(self.cases, results.loads, strict=True)
-            },
+            responses={case: _statistics(outcome) for case, outcome in outcomes.items()},
             rated_speed=self.generic.rotor.controller.torque.rated_speed,
         )
 
 
+def _solved(model: Model, case: LoadCase) -> LoadCaseResult | str:
+    """Return the result of a load case, or why it has none, as with very unstable gains."""
+    try:
+        return analyse(model, [case], model.settings).loads[0]
+    except ModelError as error:
+        return str(error)
+
+
+def _statistics(result: LoadCaseResult | str) -> Statistics | str:
+    return result if isinstance(result, str) else result.statistics
+
+
 def _with_responses(trial: Trial, cases: Sequence[LoadCase]) -> Trial:
     """Return a trial that has also been analysed in further load cases."""
-    responses = dict(trial.responses)
-    for case in cases:
-        if case not in responses:
-            try:
-                (result,) = analyse(trial.model, [case], trial.model.settings).loads
-                responses[case] = result.statistics
-            except RotorSimulationError:
-                responses[case] = None
-    return replace(trial, responses=responses)
+    missing = [case for case in cases if case not in trial.responses]
+    further = {case: _statistics(_solved(trial.model, case)) for case in missing}
+    return replace(trial, responses={**trial.responses, **further})
 
 
 def _is_pitching(controller: Block) -> bool:
@@ -292,9 +300,9 @@ def _is_pitching(controller: Block) -> bool:
     return bool(abs(controller(np.ones(1))[0, 0, 0]) > _NO_GAIN)
 
 
-def _drag_damping(results: Results, speed: float) -> np.ndarray:
-    nearest = min(results.loads, key=lambda load: abs(load.case.wind_speed - speed))
-    return nearest.response.drag_damping
+def _drag_damping(results: Sequence[LoadCaseResult], speed: float) -> np.ndarray:
+    nearest = min(results, key=lambda result: abs(result.case.wind_speed - speed), default=None)
+    return np.zeros((6, 6)) if nearest is None else nearest.response.drag_damping
 
 
 def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase]) -> list[Trial]:
@@ -328,7 +336,8 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
             if np.isfinite(trial.overspeed):
                 trials.append(trial)
                 return np.array([np.log(trial.fatigue), *(-limits.shortfalls(trial) - _RESERVE)])
-        return np.array([np.log(2 * limits.before.fatigue), -1.0, -1.0])
+        fatigues = [t.fatigue for t in (limits.before, *trials) if np.isfinite(t.fatigue)]
+        return np.array([np.log(2 * max(fatigues, default=_HUGE_DEL)), -1.0, -1.0])
 
     scipy.optimize.minimize(
         lambda x: outcome(*x)[0],
@@ -403,7 +412,7 @@ def tune(
     Examples
     --------
     >>> model = fowtio.build("my_study/oc4_operating.fowt")
-    >>> tuning = fowtio.tune(model, omega=0.1, zeta=5.0)
+    >>> tuning = fowtio.tune(model, omega=0.1, zeta=5.2, feedback=2.0, corner=0.45)
     >>> tuning.after.margin, tuning.model.gains["PC_GS_KP"]
     """
     require_type("model", model, Model, "the Model that fowtio.build(study) returns")
