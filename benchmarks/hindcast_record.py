@@ -26,7 +26,7 @@ def write_table(path: Path, rows: int) -> Path:
             lines += [
                 f"{common},{height[k]:.3f},{period[k]:.3f},{(90 - heading[k]) % 360 - 180:.1f}"
             ]
-    path.write_text("\n".join(lines))
+    path.write_text("\n".join(lines), encoding="utf-8")
     return path
 
 

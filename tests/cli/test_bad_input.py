@@ -18,9 +18,9 @@ def snapshot(folder: Path) -> dict[Path, bytes]:
 
 def edit(path: Path, old: str, new: str, count: int = 1) -> int:
     """Replace text that must be there; return the line of its first place, from 1."""
-    text = path.read_text()
+    text = path.read_text(encoding="utf-8")
     assert old in text, f"{old!r} is not in {path.name}"
-    path.write_text(text.replace(old, new, count))
+    path.write_text(text.replace(old, new, count), encoding="utf-8")
     return text[: text.index(old)].count("\n") + 1
 
 

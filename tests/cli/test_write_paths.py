@@ -203,10 +203,10 @@ def test_planted_report_deletes_nothing(cli, private):
     digest = hashlib.sha256(b"mine").hexdigest()
     names = ["up/ultimate.nc", "../private/ultimate.nc", f"{private}/ultimate.nc", "notes.txt"]
     listed = "|".join([*names, *(f"{digest} {name}" for name in [*names, "earlier.csv"])])
-    Path("contour.html").write_text(f'<meta name="files" content="{listed}">')
+    Path("contour.html").write_text(f'<meta name="files" content="{listed}">', encoding="utf-8")
     Path("up").symlink_to(private)
-    Path("notes.txt").write_text("my notes")
-    Path("earlier.csv").write_text("mine")
+    Path("notes.txt").write_text("my notes", encoding="utf-8")
+    Path("earlier.csv").write_text("mine", encoding="utf-8")
     assert cli("contour", "fino1", "--no-figures", "-o", ".").code == 0
     assert Path("notes.txt").exists()
     assert not Path("earlier.csv").exists()

@@ -104,10 +104,10 @@ def add_control(fst: Path, mode: int = 0, **dampers: dict[str, str]) -> None:
 
 def rename(path: Path, old: str, new: str) -> None:
     """Give a value line another name, or none."""
-    lines = path.read_text().splitlines()
+    lines = path.read_text(encoding="utf-8").splitlines()
     at = samples.line_of(path, old) - 1
     lines[at] = lines[at].replace(old, new, 1)
-    path.write_text("\n".join(lines) + "\n")
+    path.write_text("\n".join(lines) + "\n", encoding="utf-8")
 
 
 def to_fast_8_08(fst: Path) -> None:

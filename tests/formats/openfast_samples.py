@@ -23,18 +23,18 @@ def copy_deck(folder: Path) -> Path:
 
 def set_value(path: Path, name: str, value: str) -> None:
     """Replace what stands before a name."""
-    lines = path.read_text().splitlines()
+    lines = path.read_text(encoding="utf-8").splitlines()
     found = [i for i, line in enumerate(lines) if re.search(rf"\s{re.escape(name)}\s+-", line)]
     assert len(found) == 1, (name, found)
     lines[found[0]] = re.sub(
         rf"^.*?(\s{re.escape(name)}\s+-)", lambda m: value + m[1], lines[found[0]]
     )
-    path.write_text("\n".join(lines) + "\n")
+    path.write_text("\n".join(lines) + "\n", encoding="utf-8")
 
 
 def line_of(path: Path, name: str) -> int:
     """Return the line number of a name."""
-    lines = path.read_text().splitlines()
+    lines = path.read_text(encoding="utf-8").splitlines()
     return next(
         i for i, line in enumerate(lines, start=1) if re.search(rf"\s{re.escape(name)}(\s|$)", line)
     )
@@ -44,24 +44,24 @@ def drop(path: Path, *names: str) -> None:
     """Delete the lines that give these names."""
     keep = [
         line
-        for line in path.read_text().splitlines()
+        for line in path.read_text(encoding="utf-8").splitlines()
         if not any(re.search(rf"\s{re.escape(n)}\s+-", line) for n in names)
     ]
-    path.write_text("\n".join(keep) + "\n")
+    path.write_text("\n".join(keep) + "\n", encoding="utf-8")
 
 
 def insert_after(path: Path, name: str, *new: str) -> None:
     """Add lines below the line of a name."""
-    lines = path.read_text().splitlines()
+    lines = path.read_text(encoding="utf-8").splitlines()
     at = line_of(path, name)
-    path.write_text("\n".join([*lines[:at], *new, *lines[at:]]) + "\n")
+    path.write_text("\n".join([*lines[:at], *new, *lines[at:]]) + "\n", encoding="utf-8")
 
 
 def replace(path: Path, old: str, new: str) -> None:
     """Replace text that must be there."""
-    text = path.read_text()
+    text = path.read_text(encoding="utf-8")
     assert old in text, old
-    path.write_text(text.replace(old, new))
+    path.write_text(text.replace(old, new), encoding="utf-8")
 
 
 def sections(text: str) -> list[str]:
@@ -96,7 +96,7 @@ def _structure_before_5(folder: Path) -> None:
 def _widen(path: Path, header: str, at: int, name: str, value: str) -> None:
     """Insert a column into a table whose first column is `header`."""
     out, inside = [], False
-    for line in path.read_text().splitlines():
+    for line in path.read_text(encoding="utf-8").splitlines():
         parts = line.split()
         if parts[:1] == [header]:
             inside, extra = True, name
@@ -107,14 +107,16 @@ def _widen(path: Path, header: str, at: int, name: str, value: str) -> None:
         if inside:
             line = "  ".join([*parts[:at], extra, *parts[at:]])
         out.append(line)
-    path.write_text("\n".join(out) + "\n")
+    path.write_text("\n".join(out) + "\n", encoding="utf-8")
 
 
 def _sections_before_5(hydro: Path) -> None:
     """Drop rectangular sections and their columns, and give the cylindrical ones their former
     names.
     """
-    kept = [s for s in sections(hydro.read_text()) if "RECTANG" not in s.splitlines()[0]]
+    kept = [
+        s for s in sections(hydro.read_text(encoding="utf-8")) if "RECTANG" not in s.splitlines()[0]
+    ]
     text = "".join(kept)
     for name in ("NPropSets", "NCoefDpth", "NCoefMembers"):
         text = text.replace(f"{name}Cyl", name)
@@ -125,7 +127,7 @@ def _sections_before_5(hydro: Path) -> None:
         if members or (len(parts) == 11 and parts[-1].upper() in ("TRUE", "FALSE", "(FLAG)")):
             line = "  ".join([*parts[:5], *parts[7:9], parts[10]])
         rows.append(line)
-    hydro.write_text("\n".join(rows) + "\n")
+    hydro.write_text("\n".join(rows) + "\n", encoding="utf-8")
     drop(hydro, "NAddDOF", "HstMod", "AMMod")
 
 

@@ -36,7 +36,9 @@ def stem(tmp_path):
 
 def edit(stem: Path, suffix: str, change) -> None:
     path = Path(f"{stem}{suffix}")
-    path.write_text("\n".join(change(path.read_text().splitlines())) + "\n")
+    path.write_text(
+        "\n".join(change(path.read_text(encoding="utf-8").splitlines())) + "\n", encoding="utf-8"
+    )
 
 
 def test_written_files_read_back(stem):
@@ -232,7 +234,7 @@ def test_other_spellings_of_numbers(stem, old, new):
 
 
 def test_merged_columns_and_bare_exponents(stem):
-    text = Path(f"{stem}.3").read_text()
+    text = Path(f"{stem}.3").read_text(encoding="utf-8")
     parts = [x.split() for x in text.splitlines()]
     merged = ["  ".join(p[:5]) + "  " + "".join(f"{float(v):+.6E}" for v in p[5:]) for p in parts]
     edit(stem, ".3", lambda _: merged)
@@ -252,14 +254,14 @@ def test_heading_line_and_other_systems_text(stem):
         path = Path(f"{stem}{suffix}")
         text = (
             " WAMIT Numeric Output -- Filename  body\xe9.1    06-Dec-2016  12:55:04\n"
-            + path.read_text()
+            + path.read_text(encoding="utf-8")
         )
         put(path, text)  # Latin-1
     assert_equal(read_wamit(stem, **WATER), synthetic(), SEVEN)
 
 
 def test_line_ends_and_marks_of_other_systems(stem):
-    texts = {s: Path(f"{stem}{s}").read_text() for s in (".1", ".3", ".hst")}
+    texts = {s: Path(f"{stem}{s}").read_text(encoding="utf-8") for s in (".1", ".3", ".hst")}
     for kind in ("crlf", "bom", "no last line end"):
         for suffix, text in texts.items():
             put(Path(f"{stem}{suffix}"), dict(variants(text))[kind])
@@ -292,18 +294,18 @@ def test_a_repeated_element_is_refused(stem):
 
 
 def test_every_truncation_is_noticed(stem):
-    text = Path(f"{stem}.3").read_text()
+    text = Path(f"{stem}.3").read_text(encoding="utf-8")
     whole = read_wamit(stem, **WATER)
     for _, cut in truncations(text):
         put(Path(f"{stem}.3"), cut)
         assert not unnoticed(read_wamit, stem, **WATER)
     put(Path(f"{stem}.3"), text)
-    text = Path(f"{stem}.1").read_text()
+    text = Path(f"{stem}.1").read_text(encoding="utf-8")
     for _, cut in truncations(text):
         put(Path(f"{stem}.1"), cut)
         assert not unnoticed(read_wamit, stem, **WATER)
     put(Path(f"{stem}.1"), text)
-    text = Path(f"{stem}.hst").read_text()
+    text = Path(f"{stem}.hst").read_text(encoding="utf-8")
     for _, cut in truncations(text):
         put(Path(f"{stem}.hst"), cut)
         assert not unnoticed(read_wamit, stem, **WATER)
@@ -316,7 +318,7 @@ def test_a_flipped_character_of_the_excitation_is_noticed_or_harmless(stem):
     check allows.
     """
     path = Path(f"{stem}.3")
-    text, want = path.read_text(), read_wamit(path)
+    text, want = path.read_text(encoding="utf-8"), read_wamit(path)
     noticed = 0
     for place, bent in flips(text, 300):
         put(path, bent)
@@ -333,7 +335,7 @@ def test_a_flipped_character_of_the_excitation_is_noticed_or_harmless(stem):
 def test_a_flipped_character_of_the_added_mass_is_an_error_or_a_number(stem):
     """Nothing but FormatError comes out; indices and periods cannot change without notice."""
     path = Path(f"{stem}.1")
-    text, want = path.read_text(), read_wamit(path)
+    text, want = path.read_text(encoding="utf-8"), read_wamit(path)
     for _, bent in flips(text, 300, seed=3):
         put(path, bent)
         if (got := unnoticed(read_wamit, path)) is None:

@@ -118,7 +118,10 @@ def write_deck(folder: Path, primary="oc4.fst", main=None, damped=False, **modul
 
 
 def change(path: Path, values: dict) -> None:
-    path.write_text(set_values(path.read_text(), {k: str(v) for k, v in values.items()}))
+    path.write_text(
+        set_values(path.read_text(encoding="utf-8"), {k: str(v) for k, v in values.items()}),
+        encoding="utf-8",
+    )
 
 
 def simulate(path: Path) -> dict[str, list[float]]:

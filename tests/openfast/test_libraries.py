@@ -41,7 +41,7 @@ def deck(tmp_path, library):
 
 
 def edit(path: Path, **values: str) -> None:
-    path.write_text(set_values(path.read_text(), values))
+    path.write_text(set_values(path.read_text(encoding="utf-8"), values), encoding="utf-8")
 
 
 def test_the_library_of_a_deck_needs_the_option(cli, deck, tmp_path):

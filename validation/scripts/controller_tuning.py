@@ -67,7 +67,9 @@ def speed() -> pd.Series:
     with TemporaryDirectory() as folder:
         study = Path(folder, "one.fowt")
         lines = STUDY.read_text().replace('"input', f'"{STUDY.parent}/input').splitlines()
-        study.write_text("\n".join(x for x in lines if not x.startswith(("op08", "op12"))))
+        study.write_text(
+            "\n".join(x for x in lines if not x.startswith(("op08", "op12"))), encoding="utf-8"
+        )
         jobs = {
             "run": [],
             "tune": ["--no-search", "--wind-speeds", "13:22:1", "--overspeed", "1.3"],
@@ -105,7 +107,12 @@ def _set_gains(values: dict, folder: Path) -> None:
 
 
 def _set_inputs(path: Path, **values: float) -> None:
-    path.write_text(set_values(path.read_text(), {name: f"{x:g}" for name, x in values.items()}))
+    path.write_text(
+        set_values(
+            path.read_text(encoding="utf-8"), {name: f"{x:g}" for name, x in values.items()}
+        ),
+        encoding="utf-8",
+    )
 
 
 def _push(values: dict, folder: Path) -> None:

@@ -52,7 +52,7 @@ def main(folder: str, out: str, *parts: str) -> int:
     """Print the table and return the exit status."""
     print("| deck | result | wind | library | the deck lacks |\n|---|---|---|---|---|")
     failed = False
-    for deck in map(Path, Path(folder, "decks.txt").read_text().split()):
+    for deck in map(Path, Path(folder, "decks.txt").read_text(encoding="utf-8").split()):
         name = f"{deck.parts[0]}/{deck.stem}"
         if not parts or any(part in name for part in parts):
             passed, cells = run_deck(folder / deck, Path(out, name))

@@ -34,7 +34,10 @@ RUNS = (2, 0.2), (2, 0.1), (2, 0.05), (3, 0.2)  # DBEMT_Mod and DT [s]
 
 def edit(path: Path, **values: object) -> None:
     """Change values of an input file."""
-    path.write_text(set_values(path.read_text(), {k: str(v) for k, v in values.items()}))
+    path.write_text(
+        set_values(path.read_text(encoding="utf-8"), {k: str(v) for k, v in values.items()}),
+        encoding="utf-8",
+    )
 
 
 def run(program: Path, file: str, folder: Path) -> None:

@@ -67,7 +67,7 @@ def library() -> Path | None:
 
 def written(source: Path, changes: dict[str, object], folder: Path) -> Path:
     """Write an input file with other values, and with those that it lacks."""
-    text = source.read_text(errors="replace")
+    text = source.read_text(encoding="utf-8", errors="replace")
     table = re.search(r'"([^"]+)"\s*!\s*PerfFileName', text)
     changes = {"PerfFileName": f'"{source.parent / table[1]}"', **changes}
     for name, value in changes.items():

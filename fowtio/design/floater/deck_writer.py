@@ -111,11 +111,15 @@ def write_deck(model: Model, hull: Hull, turbine: str, path: Path, title: str) -
     for name in ("SeaState.dat", "InflowWind.dat"):
         copy_path(form / name, folder / name)
 
-    tower = (of_turbine / "ElastoDyn_Tower.dat").read_text()
+    tower = (of_turbine / "ElastoDyn_Tower.dat").read_text(encoding="utf-8")
     write_file(folder / "ElastoDyn_Tower.dat", _with_modes(tower, model.tower.modes))
-    elastodyn = _elastodyn(model.platform, turbine, (of_turbine / "ElastoDyn.dat").read_text())
+    elastodyn = _elastodyn(
+        model.platform, turbine, (of_turbine / "ElastoDyn.dat").read_text(encoding="utf-8")
+    )
     write_file(folder / "ElastoDyn.dat", _titled(elastodyn, f"{title}, in operation"))
-    hydrodyn = _hydrodyn(model, hull, path.stem, (form / "HydroDyn.dat").read_text())
+    hydrodyn = _hydrodyn(
+        model, hull, path.stem, (form / "HydroDyn.dat").read_text(encoding="utf-8")
+    )
     write_file(folder / "HydroDyn.dat", _titled(hydrodyn, f"{title}: potential flow and drag"))
 
     assert model.mooring is not None
@@ -126,7 +130,7 @@ def write_deck(model: Model, hull: Hull, turbine: str, path: Path, title: str) -
         "EDFile": '"ElastoDyn.dat"',
         **_write_moorings(model.mooring, folder),
     }
-    main = set_values((form / "operating.fst").read_text(), values)
+    main = set_values((form / "operating.fst").read_text(encoding="utf-8"), values)
     write_file(path, _titled(main, f"{title}, with its controller, JONSWAP sea"))
 
 

@@ -68,7 +68,7 @@ _ABBREVIATION = re.compile(r"^[A-Z][A-Za-z]{1,5}(_\d+)? (?=[A-Z0-9])")
 
 def has_free_generator(path: Path) -> bool:
     """Return whether the generator turns freely in a linearisation file (GenDOF)."""
-    with path.open(errors="replace") as file:
+    with path.open(encoding="utf-8", errors="replace") as file:
         for line in file:
             if line.startswith("Order of inputs"):
                 return False
