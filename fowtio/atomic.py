@@ -8,12 +8,15 @@ Therefore:
 - A folder that fowtio adds to the user's path comes from `inside`, `output_folder` or
   `work_folder`.
 - An existing file is replaced and never opened for writing, so the target of a symbolic or hard
-  link
-  does not change.
+  link does not change.
 
 Files are written into a hidden workspace in the output folder and moved into place when all of them
 are complete. A workspace is locked while it is in use: one without a lock was left by a killed
 process, and the next writer in that folder removes it.
+
+Windows does not replace a file that another program has open, such as a workbook in Excel. Then all
+earlier files stay, the new ones are saved in a subfolder, and `FileInUseError` names it. An error
+is raised so that no caller goes on to read or announce the earlier files as if they were new.
 
 The checks do not protect against a process that changes the folder while fowtio writes to it.
 """
@@ -25,15 +28,15 @@ import json
 import logging
 import os
 import re
+import secrets
 import shutil
 import stat
-import tempfile
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import BinaryIO
 
-from fowtio.errors import OutputError
+from fowtio.errors import FileInUseError, OutputError
 
 try:
     import fcntl
@@ -120,10 +123,13 @@ def work_folder(folder: str | Path, *names: str | Path) -> Path:
 
 
 def write_file(path: str | Path, content: str | bytes | memoryview) -> Path:
-    """Write text (as UTF-8) or bytes through `atomic_file` and return the path."""
+    """Write text (as UTF-8) or bytes through `atomic_file` and return the path.
+
+    Line ends are not translated: on Windows, the CR LF of an edited deck would become CR CR LF.
+    """
     with atomic_file(path) as temporary:
         if isinstance(content, str):
-            temporary.write_text(content, encoding="utf-8")
+            temporary.write_text(content, encoding="utf-8", newline="")
         else:
             temporary.write_bytes(content)
     return Path(path)
@@ -140,7 +146,11 @@ def copy_path(source: Path, target: Path) -> Path:
 
 def move_file(folder: Path, source: str | Path, target: str | Path) -> None:
     """Move a file within a trusted folder; both paths are relative to it, as in `inside`."""
-    _move(_entry(folder, source), _entry(folder, target))
+    source, target = _entry(folder, source), _entry(folder, target)
+    try:
+        _move(source, target)
+    except PermissionError as error:
+        raise _in_use(target, source, target) from error
 
 
 def remove_file(folder: Path, name: str | Path) -> None:
@@ -196,13 +206,18 @@ def atomic_file(path: str | Path) -> Iterator[Path]:
     ------
     OSError
         With the name of the file, also when the disk is full.
+    FileInUseError
+        The earlier file cannot be replaced.
     """
     path = Path(path)
     with _workspace(path.parent) as workspace:
         new = workspace / "new"  # not locked, so that a nested writer does not wait for this one
         new.mkdir()
         yield new / path.name
-        os.replace(new / path.name, path)
+        try:
+            os.replace(new / path.name, path)
+        except PermissionError as error:
+            raise _in_use(path, _set_aside(new, path.parent), path.parent) from error
 
 
 @contextmanager
@@ -227,6 +242,8 @@ def atomic_folder(
         With the name of the file, also when the disk is full.
     OutputError
         A subfolder that would change is a symbolic link.
+    FileInUseError
+        An earlier file cannot be replaced.
     """
     folder = Path(folder)
     with _workspace(folder) as workspace:
@@ -234,7 +251,26 @@ def atomic_folder(
         new.mkdir()
         yield new
         with _exclusive(folder):
-            _exchange(workspace, folder, [p.relative_to(folder) for p in outdated()])
+            try:
+                _exchange(workspace, folder, [p.relative_to(folder) for p in outdated()])
+            except PermissionError as error:
+                raise _in_use(error.filename, _set_aside(new, folder), folder) from error
+
+
+def _set_aside(new: Path, folder: Path) -> Path:
+    """Turn the new files of a workspace into a subfolder of `folder`, and return that."""
+    number = 1
+    while os.path.lexists(saved := folder / f"new_results_{number}"):
+        number += 1
+    return new.rename(saved)
+
+
+def _in_use(file: str | Path, saved: Path, destination: Path) -> FileInUseError:
+    return FileInUseError(
+        f"{file} cannot be replaced, because it is open in another program or write-protected.\n"
+        f"The new results are saved in {saved}\n"
+        f"Close the file, and then move them to {destination.absolute()} or repeat the command."
+    )
 
 
 @contextmanager
@@ -245,7 +281,9 @@ def _workspace(folder: Path) -> Iterator[Path]:
     with ExitStack() as stack:
         stack.callback(_remove_empty, missing)
         with _exclusive(folder):
-            workspace = Path(tempfile.mkdtemp(prefix=_PREFIX, dir=folder))
+            # On Windows, files from a folder of mkdtemp stay private to their owner when moved.
+            workspace = folder / f"{_PREFIX}{secrets.token_hex(4)}"
+            workspace.mkdir()
             stack.enter_context(_locked(workspace))
         stack.callback(shutil.rmtree, workspace, ignore_errors=True)
         try:

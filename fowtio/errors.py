@@ -77,6 +77,10 @@ class OutputError(FowtioError):
     """A write is refused: it would leave the output folder, or the format cannot hold the data."""
 
 
+class FileInUseError(OutputError):
+    """A result cannot replace an earlier file. The message says where it was saved instead."""
+
+
 class OperatingPointError(ModelError):
     """The turbine has no operating point at a wind speed [m/s]."""
 

@@ -206,6 +206,21 @@ def cli(capsys):
     monkeypatch.undo()
 
 
+@pytest.fixture
+def hold_open(monkeypatch):
+    """Return a function that makes files immovable, as another program does on Windows."""
+    held: set[Path] = set()
+    plain_replace = os.replace
+
+    def replace_unless_held(source, target):
+        if held & {Path(source), Path(target)}:
+            raise PermissionError(13, "Sharing violation", str(source), None, str(target))
+        plain_replace(source, target)
+
+    monkeypatch.setattr(os, "replace", replace_unless_held)
+    return lambda *files: held.update(files)
+
+
 STUDY = """------- FOWTIO STUDY FILE ------------------------------------------------------
 Trial
 ---------------------- MODEL ---------------------------------------------------

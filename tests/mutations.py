@@ -10,7 +10,6 @@ from __future__ import annotations
 import contextlib
 import io
 import re
-import resource
 import shutil
 import signal
 import sys
@@ -98,6 +97,8 @@ def damaged(content: bytes, rng: np.random.Generator) -> tuple[str, bytes]:
 @contextlib.contextmanager
 def limits() -> Iterator[None]:
     """Limit the time of a block, and its memory beside what the process has already."""
+
+    import resource  # here, so that pytest can collect the tests on Windows
 
     def stop(*_):
         raise TooSlowError

@@ -42,6 +42,31 @@ def test_class_names_are_unique(installed):
     assert [class_name for class_name, count in counts.items() if count > 1] == []
 
 
+def test_text_is_read_and_written_with_an_encoding(installed):
+    """The default of Windows is not UTF-8. Ruff sees only objects that it knows to be paths."""
+    unspecified = []
+    for path, node in installed:
+        if not (isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute)):
+            continue
+        keywords = {keyword.arg for keyword in node.keywords}
+        match node.func.attr, node.args:
+            case ("read_text" | "open", []) | ("write_text", [_]):
+                handles_text = True
+            case "open", [ast.Constant(mode)]:
+                handles_text = "b" not in mode
+            case _:
+                handles_text = ast.unparse(node.func) == "subprocess.run" and "text" in keywords
+        if handles_text and "encoding" not in keywords:
+            unspecified.append(f"{name(path)}:{node.lineno}")
+    assert unspecified == []
+
+
+def test_relpath_is_used_only_where_two_drives_are_handled(installed):
+    """Use `relative_path`: on Windows, os.path.relpath fails for paths on different drives."""
+    users = [name(path) for path, node in installed if getattr(node, "attr", "") == "relpath"]
+    assert users == ["fowtio/formats/openfast/edit.py", "fowtio/report/provenance.py"]
+
+
 def test_no_text_or_list_is_multiplied_by_a_condition(installed):
     """Write `text if condition else ""`."""
 

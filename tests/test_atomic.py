@@ -11,7 +11,7 @@ import pytest
 
 from fowtio import atomic
 from fowtio.atomic import atomic_file, atomic_folder
-from fowtio.errors import OutputError
+from fowtio.errors import FileInUseError, OutputError
 
 OLD = {"a": "old", "sub/b": "old", "report": "old", "mine": "kept", "sub/mine": "kept"}
 NEW = {"a": "new", "sub/b": "new", "new/c": "new", "mine": "kept", "sub/mine": "kept"}
@@ -155,6 +155,36 @@ def test_killed_between_two_files(tmp_path, monkeypatch, call):
         raise KeyboardInterrupt
     assert contents(tmp_path) == (OLD if call < 7 else NEW)
     assert not [p for p in tmp_path.iterdir() if p.name.startswith(".")]
+
+
+@pytest.mark.parametrize("name", ["a", "sub/b", "report"])
+def test_open_file_keeps_both_sets_of_results_whole(tmp_path, hold_open, name):
+    fill(tmp_path, OLD)
+    hold_open(tmp_path / name)
+    expected = dict(OLD)
+    for saved in ("new_results_1", "new_results_2"):
+        with pytest.raises(FileInUseError, match=saved) as error:
+            rewrite(tmp_path)
+        assert str(error.value).startswith(f"{tmp_path / name} ")
+        expected |= {f"{saved}/{file}": "new" for file in ("a", "sub/b", "new/c")}
+        assert contents(tmp_path) == expected
+
+
+def test_single_open_file_is_neither_written_nor_moved_over(tmp_path, hold_open):
+    fill(tmp_path, {"a": "old"})
+    hold_open(tmp_path / "a")
+    with pytest.raises(FileInUseError, match="new_results_1"):
+        atomic.write_file(tmp_path / "a", "new")
+    with pytest.raises(FileInUseError, match="new_results_1"):
+        atomic.move_file(tmp_path, "new_results_1/a", "a")
+    assert contents(tmp_path) == {"a": "old", "new_results_1/a": "new"}
+
+
+def test_workspace_has_the_permissions_of_any_new_folder(tmp_path):
+    """On Windows, the results inherit them."""
+    (tmp_path / "plain").mkdir()
+    with atomic_folder(tmp_path) as temporary:
+        assert temporary.parent.stat().st_mode == (tmp_path / "plain").stat().st_mode
 
 
 def test_writers_into_one_folder_do_not_mix(tmp_path):

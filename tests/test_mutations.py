@@ -1,5 +1,7 @@
 """Damaged copies of the shipped inputs; `validation/scripts/damaged_inputs.py` reads 10,000."""
 
+import sys
+
 import pytest
 from mutations import run_commands, run_readers
 
@@ -9,6 +11,7 @@ from mutations import run_commands, run_readers
     [(run_readers, 200), (run_commands, 8), pytest.param(run_commands, 20, marks=pytest.mark.slow)],
 )
 @pytest.mark.extended
+@pytest.mark.skipif(sys.platform != "linux", reason="the limits of time and memory need Linux")
 def test_damaged_files_are_read_or_refused(tmp_path, run, count):
     counts, failures = run(tmp_path, range(20000, 20000 + count))
     assert not failures

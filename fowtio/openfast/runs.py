@@ -5,7 +5,6 @@ from __future__ import annotations
 import hashlib
 import os
 import re
-import shutil
 import subprocess
 import sys
 from collections.abc import Sequence
@@ -28,6 +27,7 @@ from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.turbine.elastodyn import ROTOR_FLAGS
 from fowtio.formats.openfast.discon import external_controllers
+from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.native import (
     NativeLibrary,
     is_library,
@@ -291,8 +291,8 @@ def reference_table(study: Study, folder: Path) -> str:
     """
     rows: list[dict[str, str | float]] = []
     for r in study.references:
-        every = r.files[0].with_name(re.sub(r"_s\d+$", "_s*", r.files[0].stem)).resolve()
-        run_folder = Path(os.path.relpath(every, folder.resolve())).as_posix()
+        every = r.files[0].with_name(re.sub(r"_s\d+$", "_s*", r.files[0].stem))
+        run_folder = relative_path(every, folder).as_posix()
         files = f"{run_folder}.outb"
         rows.append(
             {"case": r.case, "files": files, "discard": r.discard, "tolerance": r.tolerance}
@@ -332,16 +332,24 @@ def find_program(program: str | Path | None) -> Path:
     ModelError
         It is not there.
     """
+    name = str(program or "openfast")
     if program is not None and Path(program).is_dir():
-        program = Path(program) / "openfast"
-    folders = [*os.get_exec_path(), str(Path(sys.prefix, "openfast", "bin"))]
-    found = shutil.which(str(program or "openfast"), path=os.pathsep.join(folders))
-    if found is None:
-        where = f"{program}: no such program" if program else "OpenFAST is not on PATH"
-        raise ModelError(
-            f"{where}. Run make openfast in the clone of fowtio, or name it with --program"
-        )
-    return Path(found).absolute()
+        candidates = [Path(program, "openfast")]
+    elif os.path.dirname(name):
+        candidates = [Path(name)]
+    else:
+        folders = [*os.get_exec_path(), str(Path(sys.prefix, "openfast", "bin"))]
+        candidates = [Path(folder, name) for folder in folders]
+    # On Windows, shutil.which would prefer the working folder, which may be a downloaded deck.
+    is_windows = sys.platform == "win32"
+    for path in candidates:
+        if is_windows and not path.suffix:
+            path = path.with_suffix(".exe")
+        if path.is_file() and os.access(path, os.X_OK):
+            return path.absolute()
+    where = f"{program}: no such program" if program else "OpenFAST is not on PATH"
+    remedy = "Install OpenFAST 5" if is_windows else "Run make openfast in the clone of fowtio"
+    raise ModelError(f"{where}. {remedy}, or name it with --program")
 
 
 def _run(run: Run, folder: Path, program: Path) -> str | None:

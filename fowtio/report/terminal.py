@@ -25,13 +25,11 @@ from fowtio.report.table import MARK, Table, has_mark, marked
 _WIDEST, _SCREEN = 120, 45  # characters and lines
 _DIGITS = 4  # significant, of the numbers on one screen
 _FIRST_LINE, _PAUSE = 2.0, 10.0  # s, of progress that is not on a terminal
-_ASCII = dict(
-    zip(
-        "−–─·×≤≥→°σω√▲…",
-        ["-", "-", "-", ".", "x", "<=", ">=", "->", "deg", "std", "omega", "sqrt", "!", "..."],
-        strict=True,
-    )
-)
+_ASCII = {
+    **{"─": "-", "│": "|", "┌": "+", "└": "+", "–": "-", "▲": "!", "✓": "ok", "✕": "x", "⁄": "/"},
+    **{"−": "-", "±": "+/-", "·": ".", "×": "x", "≤": "<=", "≥": ">=", "≈": "~", "→": "->"},
+    **{"√": "sqrt", "∂": "d", "∫": "integral", "∞": "inf", "σ": "std", "°": "deg", "€": "EUR"},
+}
 
 
 class _ProgressLine(logging.Handler):
@@ -88,11 +86,19 @@ def _similar(error: UnicodeError) -> tuple[str, int]:
     """Return ASCII for the characters that cannot be encoded."""
     if not isinstance(error, UnicodeEncodeError):
         raise error
-    text = "".join(
-        _ASCII.get(c) or unicodedata.normalize("NFKD", c).encode("ascii", "ignore").decode() or "?"
-        for c in error.object[error.start : error.end]
-    )
-    return text, error.end
+    # The decomposition separates accents from letters, and turns superscripts into digits.
+    characters = unicodedata.normalize("NFKD", error.object[error.start : error.end])
+    return "".join(_in_ascii(c) for c in characters if not unicodedata.combining(c)), error.end
+
+
+def _in_ascii(character: str) -> str:
+    """Return a similar symbol, or the name of a letter, such as "Delta"."""
+    if character.isascii() or character in _ASCII:
+        return _ASCII.get(character, character)
+    match unicodedata.name(character, "").split():
+        case ["GREEK", size, "LETTER", letter] | ["LATIN", size, "LETTER", letter, "WITH", *_]:
+            return letter.title() if size == "CAPITAL" else letter.lower()
+    return "?"
 
 
 def print_document(document: Document, *, details: bool = False) -> None:

@@ -14,7 +14,7 @@ from fowtio.analysis.load_case_points import assemble_model, named_case
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import Realisation, simulate_channels
-from fowtio.atomic import inside, safe_name
+from fowtio.atomic import atomic_folder, safe_name
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.openfast.turbsim import read_turbsim
@@ -195,9 +195,9 @@ def write_simulation_of(
         alerts += (Alert(severity=WARNING, code="history_step", message=text, remedy=remedy),)
     # The files of given waves have another name, because the waves may be those of a simulation.
     stem = f"{'replay' if given.get('waves') else 'history'}_{safe_name(name)}_seed{seed}"
-    files = [
-        write_series_csv(series, inside(folder, f"{stem}.csv")),
-        write_outb(series, inside(folder, f"{stem}.outb")),
-    ]
+    with atomic_folder(folder) as temporary:
+        table = write_series_csv(series, temporary / f"{stem}.csv")
+        binary = write_outb(series, temporary / f"{stem}.outb")
+    files = [folder / table.name, folder / binary.name]
     summary = f"{name}: {len(series.names)} channels in {len(series.time)} steps of {step:g} s."
     return Document(alerts=alerts, summary=[summary], files=files, data={"load_case": name})

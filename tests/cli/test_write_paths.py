@@ -3,7 +3,6 @@ results.
 """
 
 import hashlib
-import resource
 import shutil
 import stat
 import subprocess
@@ -100,6 +99,7 @@ def words(command: str, places: Callable[[str], str]) -> list[str]:
 @contextmanager
 def file_size_limit(size: int):
     """Let every write beyond a size fail as on a full disk, in Python and in every library."""
+    resource = pytest.importorskip("resource", reason="Windows does not limit the size of files")
     soft, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (size, hard))
     try:
@@ -125,6 +125,24 @@ def test_full_disk(cli, places, tmp_path, name):
     assert "File too large" in message
     assert ".fowtio-" not in message
     assert not (tmp_path / "new").exists()
+
+
+@pytest.mark.parametrize("name", [n for n in NAMES if not n.values[0].startswith("init")])
+def test_open_files_lose_no_results(cli, places, hold_open, name):
+    """All results of a first run are open during a second one; `init` never replaces a study."""
+    command = words(COMMANDS[name], places)
+    out = Path(places("out"))
+    cli(*command)
+    resumed_from = ("history", "solved")
+    results = {p for p in out.rglob("*") if p.is_file() and p.parent.name not in resumed_from}
+    hold_open(*results)
+    second = cli(*command)
+    assert (second.code, second.out) == (1, "")
+    saved = set()
+    for folder in out.rglob("new_results_1"):
+        assert str(folder) in second.err
+        saved |= {folder.parent / p.relative_to(folder) for p in folder.rglob("*") if p.is_file()}
+    assert saved == results
 
 
 @pytest.mark.parametrize(
@@ -210,6 +228,12 @@ def test_planted_report_deletes_nothing(cli, private):
     assert cli("contour", "fino1", "--no-figures", "-o", ".").code == 0
     assert Path("notes.txt").exists()
     assert not Path("earlier.csv").exists()
+
+
+def test_an_fmu_for_another_system_names_the_missing_platform(cli, places, tmp_path, monkeypatch):
+    fmu = places("fmu")
+    monkeypatch.setattr("fmpy.platform", "other64")
+    assert f"--platform {this_platform()}" in cli("simulate", fmu, "-o", tmp_path).err
 
 
 def test_members_of_an_fmu_stay_in_the_temporary_folder(places, private, monkeypatch):

@@ -128,6 +128,34 @@ def test_the_program_of_make_openfast_is_found(tmp_path, monkeypatch):
     assert find_program(None) == program
 
 
+def test_a_library_that_cannot_be_deleted_is_no_error(deck, library, tmp_path, monkeypatch):
+    """Windows does not delete a loaded library."""
+
+    def refuse(*_, **__):
+        raise PermissionError
+
+    errors = []
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    control = BladedController(deck / "DISCON.IN", library)
+    monkeypatch.setattr(sys, "unraisablehook", errors.append)
+    monkeypatch.setattr(os, "unlink", refuse)
+    del control
+    assert errors == []
+
+
+def test_on_windows_a_controller_gets_paths_in_the_code_page(deck, library, monkeypatch):
+    control = BladedController((deck / "DISCON.IN").rename(deck / "Sørensen.IN"), library)
+    paths = []
+    control.function = lambda swap, failed, file, *_: paths.append(file)
+    monkeypatch.setattr(sys, "platform", "win32")
+    monkeypatch.setattr("locale.getencoding", lambda: "cp1252")
+    control(0.0, 0.1, {})
+    assert paths[0].endswith(b"S\xf8rensen.IN")
+    monkeypatch.setattr("locale.getencoding", lambda: "cp1251")
+    with pytest.raises(ModelError, match="cp1251"):
+        control(0.0, 0.1, {})
+
+
 def test_the_baseline_controller_has_the_published_values(deck, library):
     """NREL/TP-500-38060, table 7-2; the tolerances cover its digits and single precision."""
     control, rpm = BladedController(deck / "DISCON.IN", library), np.pi / 30

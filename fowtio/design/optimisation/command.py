@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from fowtio.atomic import inside, output_folder, safe_name
 from fowtio.design.optimisation.report import optimisation_document
-from fowtio.design.optimisation.run import OptimisationResult, optimise_study
-from fowtio.design.optimisation.sensitivity import Findings, findings_of
+from fowtio.design.optimisation.run import optimise_study
+from fowtio.design.optimisation.sensitivity import findings_of
+from fowtio.errors import FileInUseError
 from fowtio.export.fmu.export import export_study
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.parallel import workers
@@ -51,43 +54,41 @@ def run_optimisation(
     with workers(jobs, cluster) as mapper:
         result = optimise_study(study, folder, stages=stages or None, fresh=fresh, mapper=mapper)
         findings = findings_of(result)
-        document = write_document(
-            optimisation_document(result, findings), folder, figures=figures, images=images
-        )
-        designs = _export_optima(result, folder, fmu)
-        files = [*document.files, *_write_loads(findings, designs, figures, images)]
+        document = optimisation_document(result, findings)
+        write = partial(write_document, figures=figures, images=images)
+        files: list[Path] = []
+        designs: dict[str, Path] = {}
+        in_use: list[str] = []
+        with _noting_file_in_use(in_use):
+            files += write(document, folder).files
+        for stage_name, stage in result.stages.items():
+            if stage.optimum is None:  # a stage with several objectives has none
+                continue
+            log.info(f"writing the design of stage {stage_name}")
+            target = inside(folder, "designs", safe_name(stage_name))
+            with _noting_file_in_use(in_use):
+                designs[stage_name] = result.model.export(stage_name, stage.optimum, target)
+                if fmu:
+                    _export_fmu(designs[stage_name])
+            lifetime = findings.shown[stage_name].site_loads
+            if lifetime is not None:
+                with _noting_file_in_use(in_use):
+                    files += write(fatigue_document(lifetime), inside(target, "loads")).files
+    if in_use:
+        raise FileInUseError("\n".join(in_use))
     studies = Rows("studies of the designs", [(stage, str(p)) for stage, p in designs.items()])
     return replace(
         document, files=files, closing=[studies], data={**document.data, "designs": designs}
     )
 
 
-def _write_loads(
-    findings: Findings, designs: dict[str, Path], figures: bool, images: bool
-) -> list[Path]:
-    """Write the report of the design load cases beside the optima evaluated in them."""
-    files: list[Path] = []
-    for name, study in designs.items():
-        lifetime = findings.shown[name].site_loads
-        if lifetime is not None:
-            folder = inside(study.parent, "loads")
-            files += write_document(
-                fatigue_document(lifetime), folder, figures=figures, images=images
-            ).files
-    return files
-
-
-def _export_optima(result: OptimisationResult, folder: Path, fmu: bool) -> dict[str, Path]:
-    """Write the optimum of every stage with one objective as a study with its deck."""
-    out = {}
-    for name, stage in result.stages.items():
-        if stage.optimum is not None:
-            log.info(f"writing the design of stage {name}")
-            target = inside(folder, "designs", safe_name(name))
-            out[name] = result.model.export(name, stage.optimum, target)
-            if fmu:
-                _export_fmu(out[name])
-    return out
+@contextmanager
+def _noting_file_in_use(messages: list[str]) -> Iterator[None]:
+    """Collect the message about an open file, so that the remaining results are still written."""
+    try:
+        yield
+    except FileInUseError as error:
+        messages.append(str(error))
 
 
 def _export_fmu(study: Path) -> None:

@@ -13,7 +13,7 @@ import numpy as np
 from fowtio.alerts import Alert, by_severity, concerning
 from fowtio.analysis.load_case_points import OperatingPoints, as_assembly
 from fowtio.analysis.model import Model
-from fowtio.atomic import inside
+from fowtio.atomic import atomic_folder, inside
 from fowtio.errors import ModelError
 from fowtio.export.fmu.accuracy import ChannelError, accuracy_alerts, channel_errors
 from fowtio.export.fmu.archive import write_fmu
@@ -159,10 +159,12 @@ def export_fmu(
     alerts = tuple(by_severity([*doubts, *omitted]))
     description = _describe(linearised, path, model_exchange, omitted)
     files = {}
-    for version in versions:
-        log.info(f"writing the FMU of FMI {version}")
-        target = path if len(versions) == 1 else path.with_name(f"{path.stem}_fmi{version[0]}.fmu")
-        files[version] = write_fmu(description, target, version=version, platform=platform)
+    with atomic_folder(path.parent) as temporary:
+        for version in versions:
+            log.info(f"writing the FMU of FMI {version}")
+            name = path.name if len(versions) == 1 else f"{path.stem}_fmi{version[0]}.fmu"
+            write_fmu(description, temporary / name, version=version, platform=platform)
+            files[version] = path.with_name(name)
     return Exported(
         files=files,
         description=description,

@@ -6,7 +6,6 @@ are solved.
 
 from __future__ import annotations
 
-import os
 import re
 import tomllib
 from collections.abc import Iterator, Mapping
@@ -17,6 +16,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.errors import CaseError, FormatError, Problem
+from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.text import read_text
 from fowtio.study.forms.form import (
     REQUIRED,
@@ -304,7 +304,8 @@ def read_hull(
     if problems := [*wrong.values(), *(p for part in checked for p in part.problems)]:
         raise CaseError(problems)
     if kind == "mesh":
-        data["file"] = os.path.relpath(shape["file"], path.parent)
+        mesh = shape["file"]
+        data["file"] = str(relative_path(mesh.parent, path.parent) / mesh.name)
     if kind == "spar":
         data = {"profile": _spar_profile(shape.values).tolist()}
     values = {name: dict(part.values) for name, part in tables.items()}

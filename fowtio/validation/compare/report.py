@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import os
 import shlex
 from collections.abc import Iterator, Sequence
 
 from fowtio.atomic import slug
+from fowtio.formats.openfast.edit import relative_path
 from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import (
@@ -163,7 +163,7 @@ def comparison_document(comparison: Comparison, options: Sequence[str] = ()) -> 
     sources = [source_table(comparison), period_table(comparison)]
     tables = {case.name: case_table(comparison, case) for case in comparison.cases}
     paths = [source.path for source in comparison.sources]
-    relative = [os.path.relpath(path, paths[0].parent) for path in paths]
+    relative = [str(relative_path(path.parent, paths[0].parent) / path.name) for path in paths]
     notes = [Bullets(source.label, source.notes) for source in comparison.sources]
     return Document(
         name="comparison",

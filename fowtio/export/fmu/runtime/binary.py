@@ -16,7 +16,7 @@ from pathlib import Path
 
 from fowtio.atomic import write_file
 from fowtio.cache import CACHE_VARIABLE, cache_folder
-from fowtio.errors import ModelError, install_hint
+from fowtio.errors import ModelError, OutputError, install_hint
 from fowtio.progress import log
 from fowtio.resources import template_folder
 
@@ -127,7 +127,7 @@ def runtime_binary(platform: str, version: str) -> bytes:
         binary = library.read_bytes()
     try:
         write_file(entry, binary + hashlib.sha256(binary).digest())
-    except OSError as error:
+    except (OSError, OutputError) as error:
         log.warning(f"The runtime is not cached ({error}); set {CACHE_VARIABLE} to another folder.")
     return binary
 
@@ -166,7 +166,14 @@ def compile_library(
     """
     relocatable = () if library.suffix == ".dll" else ("-fPIC",)
     command = [*compiler, *flags, *relocatable, "-shared", "-o", str(library), str(source), "-lm"]
-    done = subprocess.run(command, cwd=library.parent, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        command,
+        cwd=library.parent,
+        capture_output=True,
+        encoding="utf-8",
+        errors="replace",
+        check=False,
+    )
     if done.returncode:
         raise ModelError(
             f"{' '.join(compiler)} could not compile {source}:\n{done.stderr.strip()[:2000]}"

@@ -9,6 +9,7 @@ DNV, Bladed user manual, appendix A (the array avrSWAP). ROSCO (Abbas et al., Wi
 from __future__ import annotations
 
 import ctypes
+import locale
 import os
 import sys
 import tempfile
@@ -71,7 +72,9 @@ class BladedController:
             raise ModelError(f"{parameters}: no such controller input file")
         chosen = given_or_rosco(library)
         self.path = chosen.path
-        self._folder = tempfile.TemporaryDirectory()  # a controller's variables belong to its file
+        # A controller's variables belong to its file, so each instance loads a copy. Windows cannot
+        # delete a loaded library, and the copy stays in the temporary folder there.
+        self._folder = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
         if is_current_rosco(self.path):
             self.parameters = write_parameters(self.parameters, Path(self._folder.name))
         external = external_controllers(self.parameters)
@@ -88,7 +91,7 @@ class BladedController:
             ) from None
         # A relative name would let the controller write its logs into the working directory. ROSCO
         # cuts the name at its suffix; without one, all its logs would have the same name.
-        self._log_root = os.fsencode(Path(self._folder.name, "fowtio.SrvD")) + b"\0\0"
+        self._log_root = _native_path(Path(self._folder.name, "fowtio.SrvD")) + b"\0\0"
         self.swap = np.zeros(SIZE, dtype=np.float32)
         self.failed, self.message = ctypes.c_int(0), ctypes.create_string_buffer(TEXT)
 
@@ -102,7 +105,7 @@ class BladedController:
         signals : dict of str to float
             Outputs of the FMU by name, of READS.
         """
-        swap, file = self.swap, str(self.parameters).encode()
+        swap, file = self.swap, _native_path(self.parameters)
         if time == 0:
             swap[:] = 0
         for index, value in {
@@ -132,6 +135,19 @@ class BladedController:
         return float(swap[PITCH - 1]), float(swap[TORQUE - 1])
 
 
+def _native_path(path: Path) -> bytes:
+    """Return a path as C and Fortran open it: on Windows in the code page, not in UTF-8."""
+    if sys.platform != "win32":
+        return os.fsencode(path)
+    try:
+        return str(path).encode(locale.getencoding())
+    except UnicodeEncodeError:
+        raise ModelError(
+            f"{path}: a controller cannot open a path with letters outside the code page"
+            f" {locale.getencoding()}. Use another folder; TEMP sets the temporary one."
+        ) from None
+
+
 def given_or_rosco(library: str | Path | None) -> NativeLibrary:
     """Return the library that the user named, by default that of the installed package rosco.
 
@@ -147,7 +163,7 @@ def given_or_rosco(library: str | Path | None) -> NativeLibrary:
     path = installed_rosco()
     if path is None:
         raise ModelError(
-            "ROSCO is not installed: run make openfast in the clone of fowtio, or name the "
+            "ROSCO is not installed: run pip install --no-deps rosco==2.10.6, or name the "
             "controller's library with --library"
         )
     return NativeLibrary(path, "installed package rosco")

@@ -52,7 +52,7 @@ def write_simulation(
     optional = [folder / name for name in ("comparison.csv", "series.png", "series.svg")]
     with atomic_folder(folder, lambda: optional) as temporary:
         with atomic_file(temporary / "series.csv") as file:
-            np.savetxt(file, table, "%.9g", ",", header=header, comments="")
+            np.savetxt(file, table, "%.9g", ",", header=header, comments="", encoding="utf-8")
         if simulation.matches:
             write_file(temporary / "comparison.csv", _comparison_csv(simulation.matches))
         if figures:

@@ -14,6 +14,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError, ModelError, install_hint
+from fowtio.export.fmu.runtime.binary import this_platform
 from fowtio.export.fmu.simulation.discon import READS, BladedController
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.progress import log
@@ -176,7 +177,8 @@ class Runner:
 
         if not Path(self.folder, self.library.path.relative_to(self.path)).is_file():
             raise ModelError(
-                f"{self.path} has no binary for this computer; export it with --platform host"
+                f"{self.path} has no binary for this computer; export it with"
+                f" --platform {this_platform() or 'all'}"
             )
         messages: list[str] = []
 
