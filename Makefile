@@ -19,7 +19,7 @@ PYTEST = PATH="$(abspath $(BIN)):$$PATH" $(KEEP_MEMORY) $(BIN)/pytest -n 2 --dis
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
 unexport PYTHONDONTWRITEBYTECODE  # the extras are compiled when they are first used; most never are
 
-.PHONY: demo test openfast openfast-programs scorecard references differential lock oldest docs bench release clean
+.PHONY: demo test openfast openfast-programs scorecard references differential lock oldest docs bench windows release clean
 
 $(BIN)/pip:
 	@$(PYTHON) -m venv $(VENV)
@@ -106,10 +106,14 @@ bench: $(VENV)/.tested openfast
 	$(BIN)/python benchmarks/bench_loads.py scale $(ACCEPTED)
 	$(BIN)/python benchmarks/bench_loads.py jobs $(ACCEPTED)
 
+# The wheel in Python for Windows under Wine, against the results of Linux
+windows: $(VENV)/.tested $(VENV)/.fmu openfast
+	PATH="$(abspath $(BIN)):$$PATH" CONDA="$(CONDA)" ROSCO_VERSION=$(ROSCO_VERSION) .ci/windows
+
 # What continuous integration leaves out; see CONTRIBUTING.md.
 release: $(VENV)/.tested openfast
 	$(PYTEST) -m slow
-	$(MAKE) bench oldest
+	$(MAKE) bench oldest windows
 
 clean:
 	rm -rf $(VENV) $(OUT)
