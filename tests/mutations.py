@@ -10,7 +10,6 @@ from __future__ import annotations
 import contextlib
 import io
 import re
-import resource
 import shutil
 import signal
 import sys
@@ -99,10 +98,12 @@ def damaged(content: bytes, rng: np.random.Generator) -> tuple[str, bytes]:
 def limits() -> Iterator[None]:
     """Limit the time of a block, and its memory beside what the process has already."""
 
+    import resource  # here, so that pytest can collect the tests on Windows
+
     def stop(*_):
         raise TooSlowError
 
-    pages = int(Path("/proc/self/statm").read_text().split()[0])
+    pages = int(Path("/proc/self/statm").read_text(encoding="utf-8").split()[0])
     soft, hard = resource.getrlimit(resource.RLIMIT_AS)
     before = signal.signal(signal.SIGPROF, stop)
     resource.setrlimit(resource.RLIMIT_AS, (pages * resource.getpagesize() + MEMORY, hard))
