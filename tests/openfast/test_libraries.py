@@ -1,6 +1,7 @@
 """Native libraries, listed changes and confinement of `fowtio openfast`."""
 
 import json
+import os
 import re
 import shutil
 import subprocess
