@@ -35,7 +35,7 @@ from model.turbine.structure.turbine import TurbineMatrices
 def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint) -> System:
     """Assemble the equations of motion with a mounted turbine."""
     hull = model.hull_loads
-    base = TowerBase(hull.modes.dofs, hull.body.base) if hull else None
+    base = model.tower_base
     if base is not None:
         point = _on_hull(point, base)
     structure = point.linear_turbine.structure
@@ -61,6 +61,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         *([model.additional] if model.additional else []),
         *dampers,
         *([hull.constant] if hull else []),
+        *([model.base_modes.matrices] if model.base_modes else []),
     ]
 
     # A current loads the members, and the lines if they feel the motion of the water.
@@ -110,6 +111,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         constrained=values,
         dampers=moving,
         hull=hull,
+        tower_base=base,
         linear_turbine=point.linear_turbine,
     )
     return system if profile is None else _with_surface_current(system, profile, model.doppler)
@@ -132,7 +134,7 @@ def _free_dofs(
     excluded = set(ROTOR_SIGNALS)
     if isinstance(turbine_model(model, operation), ControlledTurbine):  # a rotor table is rigid
         excluded |= set(model.structure.rotor_dofs) - set(turbine.dofs)
-    of_hull = model.hull_loads.modes.dofs if model.hull_loads else ()
+    of_hull = model.tower_base.modes if model.tower_base else ()
     wanted = turbine.dofs if model.dofs == ALL_DOFS else (*model.dofs, *of_hull)
     return [
         *(d for d in wanted if d not in excluded),

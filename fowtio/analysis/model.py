@@ -36,6 +36,7 @@ from model.turbine.control.controller import RotorController, rosco_gains
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.structure.blade import Blade
 from model.turbine.structure.dampers import Damper
+from model.turbine.structure.elastic_base import BaseModes, TowerBase
 from model.turbine.structure.tower import TOWER_MODES, Tower
 from model.turbine.structure.turbine import Drivetrain, Rotor, TurbineStructure, YawBearing
 from model.values import changed, differences, element, leaves
@@ -119,6 +120,8 @@ class Model:
         Constant matrices and force, such as HydroDyn's AddCLin, AddBLin and AddF0.
     hull : ElasticHull or None
         None for a rigid hull. Its masses and members are also those of `platform` and `hydro`.
+    base_modes : BaseModes or None
+        The elasticity of a hull that is known from a linearisation only, in place of `hull`.
     mooring : MooringSystem or None
         None for a free floater.
     drift, sum_forces : QTF or None
@@ -190,6 +193,7 @@ class Model:
     quadratic_motion: NDArray = field(default_factory=lambda: np.eye(6))
     additional: ConstantMatrices | None = None
     hull: ElasticHull | None = None
+    base_modes: BaseModes | None = None
     mooring: MooringSystem | None = None
     drift: QTF | None = None
     sum_forces: QTF | None = None
@@ -286,6 +290,8 @@ class Model:
                 f"the gearbox efficiency (GBoxEff) is {self.drivetrain.efficiency:.0%}, "
                 "expected above 0 and up to 100%"
             )
+        if self.hull and self.base_modes:
+            yield "hull and base_modes both make the hull elastic; set one of them to None"
         if self.air_density < 0:
             yield f"air_density is {self.air_density:g} kg/m³; it must not be negative"
         if len(set(self.dofs)) < len(self.dofs):
@@ -440,6 +446,13 @@ class Model:
         """
         height = self.structure.hub_height
         return (height / 90) ** 0.5 if 0 < height < 30 else 1.0
+
+    @property
+    def tower_base(self) -> TowerBase | None:
+        """How the modes of the hull move the turbine; None for a rigid hull."""
+        if self.hull_loads is not None:
+            return TowerBase(self.hull_loads.modes.dofs, self.hull_loads.body.base)
+        return self.base_modes.base if self.base_modes else None
 
     @property
     def tower_modes(self) -> tuple[str, ...]:

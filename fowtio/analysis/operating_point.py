@@ -60,7 +60,16 @@ from model.turbine.structure.matrices import nacelle_motion
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 
 KEPT_POINTS = 3  # between analyses; one with flexible blades in turbulence holds about 80 MB
-_FLOATER = ("hull", "hydro", "drag", "mooring", "drift", "sum_forces", "drift_members")
+_FLOATER = (
+    "hull",
+    "base_modes",
+    "hydro",
+    "drag",
+    "mooring",
+    "drift",
+    "sum_forces",
+    "drift_members",
+)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

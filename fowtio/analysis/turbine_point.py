@@ -14,6 +14,7 @@ from model.turbine.aero.performance import RotorPerformance, performance_in_turb
 from model.turbine.control.closed_loop import RotorInWind
 from model.turbine.control.response import RotorResponse
 from model.turbine.control.simulation import ControlledRotor
+from model.turbine.structure.elastic_base import BaseModes
 from model.turbine.structure.interface import LinearTurbine
 from model.turbine.structure.turbine import TurbineMatrices
 
@@ -80,6 +81,10 @@ class TurbinePoint:
         Assumptions that were made.
     subtracted_parts : tuple of Contribution
         Terms that were subtracted from a linearisation to leave the turbine alone.
+    locked : tuple of str
+        Platform motions that the linearisation lacked. Their terms are those of the structure.
+    base_modes : BaseModes or None
+        The elastic hull below the turbine, if the linearisation has SubDyn's states.
     shear : float
         Exponent of the wind shear in linearisation files, zero if they do not state it.
     controlled : ControlledPoint or None
@@ -89,6 +94,8 @@ class TurbinePoint:
     matrices: TurbineMatrices
     notes: tuple[str | Alert, ...] = ()
     subtracted_parts: tuple[ConstantMatrices, ...] = ()
+    locked: tuple[str, ...] = ()
+    base_modes: BaseModes | None = None
     shear: float = 0.0
     controlled: ControlledPoint | None = None
     mounted: LinearTurbine | None = None

@@ -100,7 +100,7 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     """Return whether grid and excitation are independent of the floater; see `analyse_designs`."""
     second_order = model.drift or model.drift_members or model.sum_forces or model.surface_drag
     excluded: object = model.closed_loop or second_order or case.current or model.current
-    excluded = excluded or model.hull
+    excluded = excluded or model.tower_base
     turbine = turbine_model(model, case.operation)
     if isinstance(turbine, ParkedTurbine):
         # The wind loads and the periodic loads depend on the heel of each floater.

@@ -72,6 +72,8 @@ class System:
         Platform motions that penalty springs hold, with their values at the reference point.
     hull : HullLoads or None
         That among the `user_forces` which belongs to an elastic hull.
+    tower_base : TowerBase or None
+        How the modes of the hull move the turbine; None for a rigid hull.
     """
 
     dofs: tuple[str, ...]
@@ -95,6 +97,7 @@ class System:
     dampers: tuple[DamperTerms, ...] = ()
     constrained: Mapping[str, float] = field(default_factory=dict)
     hull: HullLoads | None = None
+    tower_base: TowerBase | None = None
 
     __repr__ = brief_repr
 
@@ -136,9 +139,9 @@ class System:
     @cached_property
     def of_turbine(self) -> np.ndarray:
         """The DOFs (q, q) as the turbine has them: surge to yaw are those of the tower base."""
-        if self.hull is None:
+        if self.tower_base is None:
             return np.eye(len(self.dofs))
-        return TowerBase(self.hull.modes.dofs, self.hull.body.base).within(self.dofs)
+        return self.tower_base.within(self.dofs)
 
     @property
     def sensed(self) -> np.ndarray:
@@ -476,7 +479,7 @@ def natural_modes(
         slow=system.hydro.frequency_scale,
     )
     # The modes of a hull alone mix under a turbine, so they are numbered again.
-    of_hull = system.hull.modes.dofs if system.hull else ()
+    of_hull = system.tower_base.modes if system.tower_base else ()
     numbers = iter(of_hull)
     names = tuple(next(numbers) if name in of_hull else name for name in modes.names)
     return replace(modes, names=names, shape=reindex(modes.shape, dofs, system.dofs, 0))

@@ -259,3 +259,13 @@ def test_real_files():
         for name, order in zip(hydro.state_names, hydro.state_order, strict=True)
         if order == 1
     )
+
+
+def test_a_load_on_the_wrong_blade_names_its_line(oc4_folder, tmp_path):
+    text = (oc4_folder / "linearisation/parked/main.1.lin").read_text(encoding="utf-8")
+    before, _, after = text.partition("ED Blade 3 Y force, node 2,")
+    path = tmp_path / "main.1.lin"
+    path.write_text(f"{before}ED Blade 0 Y force, node 2,{after}", encoding="utf-8")
+    with pytest.raises(FormatError) as raised:
+        read_linearisation(path)
+    assert raised.value.line == before.count("\n") + 1

@@ -132,7 +132,7 @@ class TabulatedTurbine:
         if model.dofs != ALL_DOFS:
             turbine = condense(turbine, (*PLATFORM_DOFS, *TOWER_MODES, *ROTOR_SIGNALS, *wanted))
         turbine, added = with_locked_dofs(turbine, model.structure, (*PLATFORM_DOFS, *wanted))
-        missing = ", ".join(dof for dof in added if dof in wanted)
+        missing = ", ".join(dof for dof in wanted if dof in (*point.locked, *added))
         if model.equivalent_structure and set(added) & set(TOWER_MODES):
             raise ModelError(
                 f"{point.matrices.source} lacks {missing}; remove the tower modes among these from"

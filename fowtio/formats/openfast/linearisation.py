@@ -63,6 +63,7 @@ _DOF_NAMES = {
 }
 _BLADE_NAMES = {"DOF_BF": "flap", "DOF_BE": "edge"}
 _ROW = re.compile(r"^\s*(\d+)\s+(.*?)\s+([TF])\s+(.*)$")
+_NODE_LOAD = re.compile(r"(?P<body>ED .+) [XYZ] (?P<load>(force|moment), node \d+)")
 _ABBREVIATION = re.compile(r"^[A-Z][A-Za-z]{1,5}(_\d+)? (?=[A-Z0-9])")
 
 
@@ -226,6 +227,21 @@ def _modules(lines: list[str]) -> tuple[str, ...]:
     return ()
 
 
+def _check_load_components(path: Path, first_line: int, names: Sequence[str]) -> None:
+    """Require the loads on each node of ElastoDyn to come as X, Y and Z in consecutive rows."""
+    row = 0
+    while row < len(names):
+        if not (load := _NODE_LOAD.match(names[row])):
+            row += 1
+            continue
+        for axis in "XYZ":
+            expected = f"{load['body']} {axis} {load['load']}"
+            name = names[row] if row < len(names) else "the end of the list"
+            if not name.startswith(expected):
+                raise FormatError(path, first_line + row, expected=f"'{expected}'", found=name)
+            row += 1
+
+
 def _signals(
     path: Path, lines: list[str], title: str, count: int
 ) -> tuple[tuple, tuple, list, Sequence[str]]:
@@ -254,6 +270,7 @@ def _signals(
                     path, first + k, expected="a derivative order and a description", found=rows[k]
                 )
         orders, names = zip(*parts, strict=True)
+    _check_load_components(path, first, [name.strip() for name in names])
     return (
         tuple(name.strip() for name in names),
         tuple(_point(path, first + k, point) for k, point in enumerate(points)),

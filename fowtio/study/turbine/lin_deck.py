@@ -24,7 +24,6 @@ from model.dynamics.force import ConstantMatrices
 from model.hydro.drag.elements import DragMembers, element_motion, linear_drag, resisted_directions
 from model.hydro.drag.linearisation import QuadraticDamping
 from model.hydro.strip.drag import drag_members
-from model.turbine.linearisation.mbc import mean_mass
 from model.turbine.linearisation.state_space import Linearisation
 from model.turbine.linearisation.turbine import SecondOrder, fixed_frame, second_order
 from model.turbine.structure.contributions import (
@@ -34,6 +33,7 @@ from model.turbine.structure.contributions import (
     mooring_contribution,
     platform_contribution,
 )
+from model.turbine.structure.frame import with_platform
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 from model.values import differences
 
@@ -122,8 +122,8 @@ def deck_second_order(records: Sequence[Linearisation], path: Path) -> SecondOrd
     reference = structure.reference_point
     below = Below("system", move_matrix(platform.mass, reference), move_matrix(added, reference))
     support = reindex(below.mass(files.inputs.point[:6]), PLATFORM_DOFS, dofs, 0, 1)
-    turbine = KnownTurbine(structure=structure, elastodyn=deck.elastodyn).masses(files)
-    mass = mean_mass(files.records, turbine, structure.rotor.blades) + support
+    turbine = KnownTurbine(structure=structure, elastodyn=deck.elastodyn).mean_mass(files)
+    mass = reindex(turbine, with_platform(dofs), dofs, 0, 1) + support
     return second_order(fixed_frame(files.records, structure.rotor.blades), mass)
 
 

@@ -17,6 +17,7 @@ from model.dynamics.dofs import reindex
 from model.reuse import cached_property
 from model.turbine.linearisation.load_inputs import LoadInputs
 from model.turbine.linearisation.state_space import Linearisation
+from model.turbine.linearisation.substructure import subdyn_states, with_rigid_hull
 from model.turbine.linearisation.turbine import (
     PITCH_INPUT,
     in_model_axes,
@@ -24,11 +25,12 @@ from model.turbine.linearisation.turbine import (
     mechanical_dofs,
     output_index,
 )
+from model.turbine.structure.elastic_base import BaseModes
 
 FAST7 = "FAST v7"
 WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have four decimals
 SPEED_TOLERANCE = 0.02  # of the rotor speed; trimming leaves less
-_FROZEN = {"AD": "AeroDyn", "SrvD": "ServoDyn", "SD": "SubDyn"}  # by the prefix of their states
+_FROZEN = {"AD": "AeroDyn", "SrvD": "ServoDyn"}  # by the prefix of their states
 
 
 @dataclass(frozen=True, eq=False)
@@ -39,7 +41,12 @@ class LinFiles:
 
     @cached_property
     def records(self) -> list[Linearisation]:
-        """One record per azimuth, in the model's axes."""
+        """The `elastic_records` as they would be with a rigid hull."""
+        return [with_rigid_hull(record) for record in self.elastic_records]
+
+    @cached_property
+    def elastic_records(self) -> list[Linearisation]:
+        """One record per azimuth, in the model's axes, with any states of SubDyn."""
         return [in_model_axes(r, has_euler_angles(r)) for r in entry_records(self.entry)]
 
     @cached_property
@@ -78,7 +85,7 @@ class LinFiles:
         """The relative rounding error of the accelerations."""
         if "M" in self.records[0].jacobians:  # the reader has computed them from M, C and K
             return 0.0
-        record = self.records[0]
+        record = self.elastic_records[0]
         dofs, positions, rates = mechanical_dofs(record)
         # The conversion to the model's axes leaves these entries as they were written.
         kept = [k for k, dof in enumerate(dofs) if dof not in PLATFORM_DOFS[3:]]
@@ -174,7 +181,7 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
     if frozen := [module for prefix, module in _FROZEN.items() if prefix in prefixes]:
         yield files.warning(
             f"the states of {' and '.join(frozen)} are held constant",
-            "Linearise without dynamic wake, unsteady aerofoils, dampers and SubDyn.",
+            "Linearise without dynamic wake, unsteady aerofoils and dampers.",
         )
     left = abs(np.mean([np.exp(1j * blades * r.azimuth) for r in records]))
     # OpenFAST misses an azimuth by a time step or two. One missing file leaves 1 / (files found).
@@ -185,6 +192,23 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
             code="azimuths",
             message=f"{files.name}: {what}, so the azimuth average retains periodic terms.",
             remedy="Linearise at equal steps over a revolution, and name all files in LinFiles.",
+        )
+
+
+def substructure_notes(files: Sequence[LinFiles], modes: BaseModes | None) -> Iterator[str | Alert]:
+    """Say what has become of SubDyn's states, given the modes that were found in them."""
+    elastic = [row for row in files if any(subdyn_states(row.records[0]))]
+    if modes is not None:
+        yield (
+            f"the hull is elastic, with {len(modes.frequency)} modes from SubDyn's states in the"
+            " linearisation; the tower deforms it, but waves and moorings do not"
+        )
+    elif elastic:
+        yield elastic[0].warning(
+            "SubDyn's states do not determine the modes of a floating hull. The hull is rigid, so"
+            " the tower's natural period is too short and its loads are uncertain",
+            "Linearise with all six platform motions and with TwFADOF1 and TwSSDOF1 or LinInputs 2,"
+            " or name the Deck. HullModes 0 accepts a rigid hull.",
         )
 
 

@@ -28,9 +28,14 @@ from model.turbine.linearisation.derivatives import PITCH, TORQUE, WIND, Derivat
 from model.turbine.linearisation.load_inputs import TOWER_BASE_LOADS
 from model.turbine.linearisation.mbc import mean_mass
 from model.turbine.linearisation.mean_load import MeanLoads
+from model.turbine.linearisation.reassembly import eigenvalue_error
 from model.turbine.linearisation.rotor import FreeRotor
 from model.turbine.linearisation.separation import Separation
+from model.turbine.linearisation.state_space import Linearisation
+from model.turbine.linearisation.substructure import hull_modes, subdyn_states
 from model.turbine.linearisation.turbine import GENERATOR, fixed_frame, second_order
+from model.turbine.structure.contributions import turbine_contribution
+from model.turbine.structure.elastic_base import BaseModes
 from model.turbine.structure.frame import Frame, displaced_point
 from model.turbine.structure.tower import TOWER_MODES
 from model.turbine.structure.turbine import PitchInput, TurbineMatrices, mounted
@@ -41,6 +46,8 @@ MAX_MISFIT = 0.1  # of the support's mass, where it cannot be measured
 MAX_ADJUSTMENT = 0.35  # another tower under the same rotor; more is another turbine
 NEGLIGIBLE = 1e-3
 FLOATER_RTOL = 0.2  # of a stiffness; it changes a natural period by 10 %
+EIGENVALUE_RTOL = 0.05  # it stands for 10 % of a stiffness
+SLOWEST_MOORED, SLOWEST_TOWER = 0.03, 1.0  # rad/s, of natural modes
 SLOWEST_HELD = 0.5  # rad/s; a softer degree of freedom cannot be condensed statically
 STEADY_BLADES = 3.0  # m/s² at their tips; an undeflected blade has 10 to 50
 PITCH_STEP = 0.01  # rad
@@ -92,21 +99,32 @@ class LinearisedTurbine:
         if GENERATOR in turbine.dofs:
             turbine = turbine.with_dofs(tuple(dof for dof in turbine.dofs if dof != GENERATOR))
         removed = self._removed_parts()
+        base_modes = self._hull_modes
+        if base_modes is not None:
+            to_origin = Frame(tuple(-self._known.structure.reference_point)).motion(PLATFORM_DOFS)
+            base_modes = replace(base_modes, motion=to_origin @ base_modes.motion)
         contents = CONTENTS[self._masses[1].contents]
         names = "; ".join(part.name for part in removed) or "nothing"
         notes = [f"contains {contents}; removed: {names}", *self._notes]
-        notes += [*self._floater_alerts(), *self._wind_alerts()]
+        notes += [*self._floater_alerts(), *self._wind_alerts(), *self._eigenvalue_notes()]
         notes = [f"{self.files.name}: {n}" if isinstance(n, str) else n for n in notes]
         notes += record_alerts(self.files, self._known.structure.rotor.blades)
         return TurbinePoint(
-            matrices=turbine, notes=tuple(notes), subtracted_parts=removed, shear=self.files.shear
+            matrices=turbine,
+            notes=tuple(notes),
+            subtracted_parts=removed,
+            locked=tuple(dof for dof in PLATFORM_DOFS if dof not in self._derivatives.free_dofs),
+            base_modes=base_modes,
+            shear=self.files.shear,
         )
 
     @cached_property
     def rotor(self) -> FreeRotor:
         """The turbine with its generator free, for a closed loop."""
         derivatives = self._derivatives
-        turbine = self._matrices
+        # A locked motion has no aerodynamic terms, so thrust and torque must not be taken from it.
+        linearised = (dof for dof in self._matrices.dofs if dof in derivatives.free_dofs)
+        turbine = self._matrices.with_dofs(tuple(linearised))
         needed = {
             "a turning rotor with a free generator": turbine.rotor_speed
             and GENERATOR in turbine.dofs,
@@ -160,7 +178,8 @@ class LinearisedTurbine:
         if files.entry.wind_speed and not {"surge", "pitch"} <= set(files.inputs.dofs):
             raise ValueError(
                 f"{files.name} does not give the wind loads on the platform; linearise with"
-                " PtfmSgDOF and PtfmPDOF True"
+                " PtfmSgDOF and PtfmPDOF True, or name EDFile, AeroFile and ControllerFile in place"
+                " of the linearisations in wind"
             )
         mean = fixed_frame(files.records, self._known.structure.rotor.blades)
         return Derivatives(mean, files.entry.wind_speed, files.rounding)
@@ -201,11 +220,13 @@ class LinearisedTurbine:
         point = files.point[:r]
         azimuth = self.files.records[0].azimuth
         expected = self._known.mass(dofs, point, azimuth)
-        masses = self._file_masses or self._known.masses(self.files)
-        mass = mean_mass(self.files.records, masses, self._known.structure.rotor.blades)
-        mass = files.extended(mass, 0, 1)
-        locked = ~np.outer(files.free[:r], files.free[:r])
-        mass[:r, :r][locked] = expected[locked]
+        if self._file_masses:
+            blades = self._known.structure.rotor.blades
+            mass = files.extended(mean_mass(self.files.records, self._file_masses, blades), 0, 1)
+            locked = ~np.outer(files.free[:r], files.free[:r])
+            mass[:r, :r][locked] = expected[locked]
+        else:
+            mass = self._known.mean_mass(self.files)
         alone = Separation(
             files=files,
             structure=self._known.local,
@@ -363,13 +384,8 @@ class LinearisedTurbine:
         known = self._known
         if not (self._blades_accelerate and self._has_blade_masses):
             return np.zeros(len(files.dofs))
-        ahead, behind = (
-            mean_mass(
-                self.files.records, known.masses(self.files, step), known.structure.rotor.blades
-            )
-            for step in (PITCH_STEP, -PITCH_STEP)
-        )
-        return files.extended((ahead - behind) / (2 * PITCH_STEP), 0, 1) @ files.mean_acceleration
+        ahead, behind = (known.mean_mass(self.files, step) for step in (PITCH_STEP, -PITCH_STEP))
+        return (ahead - behind) / (2 * PITCH_STEP) @ files.mean_acceleration
 
     @cached_property
     def _is_ill_conditioned(self) -> bool:
@@ -566,8 +582,8 @@ class LinearisedTurbine:
     # --- equations --------------------------------------------------------------------------------
 
     @cached_property
-    def _matrices(self) -> TurbineMatrices:
-        """The turbine in the motions that were linearised, about its base at still water."""
+    def _about_reference_point(self) -> TurbineMatrices:
+        """The turbine with all six platform motions, in the coordinates of the files."""
         loads = self._mean_loads
         separated = self._separation
         files = self._derivatives
@@ -586,7 +602,13 @@ class LinearisedTurbine:
         acceleration = loads.accelerations @ [1.0, thrust, torque]
         stiffness[:r, 6:r] -= separated.inertial_stiffness(acceleration)
         stiffness[:, :6] = separation.rigid_body_stiffness(turbine, separated.structure.gravity)
-        turbine = replace(turbine, stiffness=stiffness)
+        return replace(turbine, stiffness=stiffness)
+
+    @cached_property
+    def _matrices(self) -> TurbineMatrices:
+        """The turbine with all six platform motions, about its base at still water."""
+        files = self._derivatives
+        turbine = self._about_reference_point
         if self.by_blades and files.wind_speed:
             turbine = self._with_blade_inputs(turbine)
         turbine = replace(mounted(turbine, self._to_still_water), frame=Frame())
@@ -598,7 +620,7 @@ class LinearisedTurbine:
         held = [d for d, loose in zip(turbine.dofs, soft, strict=True) if loose and d not in kept]
         if held:
             self._notes.append(f"locked for lack of stiffness: {', '.join(held)}")
-        return turbine.with_dofs(tuple(dof for dof in files.free_dofs if dof not in held))
+        return turbine.with_dofs(tuple(dof for dof in files.dofs if dof not in held))
 
     def _with_blade_inputs(self, turbine: TurbineMatrices) -> TurbineMatrices:
         """Take the wind gradients and the rotational sampling from the blade node inputs."""
@@ -623,12 +645,59 @@ class LinearisedTurbine:
         """The stiffness (6, 6) of the support, with the error of ElastoDyn's rotation step."""
         files = self._derivatives
         separated = self._separation
-        if not files.is_supported:
-            return np.zeros((6, 6))
         total = self._total_resistance(files.accelerations[:, :6])
         turbine = replace(self._unseparated, damping=self._damping, force=self._mean_load[0])
         of_turbine = separation.rigid_body_stiffness(turbine, separated.structure.gravity)[:6]
         return (total - of_turbine) * np.outer(files.free[:6], files.free[:6])
+
+    @cached_property
+    def _elastic_record(self) -> Linearisation | None:
+        """The azimuth average with SubDyn's states; None if the files have none."""
+        records = self.files.elastic_records
+        if not any(subdyn_states(records[0])):
+            return None
+        return fixed_frame(records, self._known.structure.rotor.blades)
+
+    @cached_property
+    def _hull_modes(self) -> BaseModes | None:
+        """The modes of SubDyn's hull about the reference point, if the files determine them."""
+        record = self._elastic_record
+        if record is None or not self._derivatives.free.all():
+            return None
+        if self._masses[1].contents == "turbine":  # a fixed foundation, or one without mass
+            return None
+        return hull_modes(record, self._separation.mass, self._separation.support_mass)
+
+    def _eigenvalue_notes(self) -> Iterator[str | Alert]:
+        """Put the turbine back on what was removed, and compare the modes with the files'."""
+        files = self._derivatives
+        turbine = turbine_contribution(self._about_reference_point)
+        support = ConstantMatrices(
+            "support",
+            PLATFORM_DOFS,
+            mass=self._separation.support_mass,
+            damping=self._total_damping - self._damping[:6, :6],
+            stiffness=self._support_stiffness,
+        )
+        parts, dofs, record = [turbine, support], files.free_dofs, files.record
+        if (hull := self._hull_modes) and self._elastic_record:
+            parts = [replace(turbine, **hull.base.equations(turbine)), support, hull.matrices]
+            dofs += hull.base.modes
+            record = self._elastic_record
+        # The slow modes of a falling turbine are noise, and those with SubDyn are unreliable.
+        slowest = SLOWEST_MOORED if files.is_supported and hull is None else SLOWEST_TOWER
+        if (worst := eigenvalue_error(record, parts, dofs, slowest)) is None:
+            return
+        error, period = worst
+        if error < EIGENVALUE_RTOL:
+            yield f"turbine and removed parts have the eigenvalues of the files within {error:.1%}"
+            return
+        yield self.files.warning(
+            f"turbine and removed parts miss the eigenvalue of the files at {period:.3g} s by"
+            f" {error:.0%}, so natural periods and tower loads may be wrong",
+            "Check that the masses of the study are those that were linearised. Linearise in"
+            " equilibrium, with the six tower-base loads as outputs.",
+        )
 
     def _floater_alerts(self) -> Iterator[Alert]:
         """Compare the stiffness that was removed from a whole floater with its replacement."""
@@ -636,10 +705,13 @@ class LinearisedTurbine:
             return
         replacement = np.sum([np.diag(part.stiffness) for part in self._parts], axis=0)
         pairs = zip(PLATFORM_DOFS, np.diag(self._support_stiffness), replacement, strict=True)
+        # With SubDyn, OpenFAST 5.0 can give a stable spar a negative stiffness in these motions.
+        unreliable = ("roll", "pitch") if self.files.links("SubDyn") else ()
         changed = [
             f"{dof} {removed:.3g} by {added:.3g}"
             for dof, removed, added in pairs
             if removed and abs(added - removed) > FLOATER_RTOL * abs(removed)
+            if dof not in unreliable
         ]
         if changed:
             yield self.files.warning(
@@ -682,7 +754,7 @@ class LinearisedTurbine:
         parts = (
             ("platform mass", "mass", below.platform),
             ("infinite-frequency added mass", "mass", below.added),
-            (restoring, "stiffness", self._support_stiffness),
+            (restoring, "stiffness", self._support_stiffness * self._derivatives.is_supported),
             ("additional damping or drag", "damping", damping),
         )
         return tuple(

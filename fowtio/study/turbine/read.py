@@ -33,7 +33,7 @@ from fowtio.study.turbine.lin_deck import (
     subtracted_parts,
     with_study_structure,
 )
-from fowtio.study.turbine.lin_files import LinFiles, deck_beside
+from fowtio.study.turbine.lin_files import LinFiles, deck_beside, substructure_notes
 from fowtio.study.turbine.linearised import Candidates, LinearisedTurbine
 from fowtio.study.turbine.structure import KnownTurbine, tower_alerts
 from model.turbine.aero.dynamic_inflow import DynamicInflow
@@ -67,6 +67,10 @@ def with_turbine(
     controller, table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController)
     points, rotors = _linearised(model, study, deck, known, files, closed_loop)
+    if model.hull is None and study.options.hull_modes != 0:
+        modes = next((point.base_modes for point in points if point.base_modes), None)
+        model = replace(model, base_modes=modes)
+        notes += substructure_notes(files, modes)
     # The points are sorted by wind speed, so those that have a rotor are the last.
     in_loop = points[len(points) - len(rotors) :]
     tables = [points[: len(points) - len(rotors)]]

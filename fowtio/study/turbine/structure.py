@@ -25,6 +25,7 @@ from model.turbine.linearisation.equivalent import (
     by_symmetry,
     with_equivalent_masses,
 )
+from model.turbine.linearisation.mbc import mean_mass
 from model.turbine.linearisation.separation import is_turbine_mass
 from model.turbine.linearisation.state_space import Linearisation
 from model.turbine.linearisation.turbine import WIND_INPUT, mechanical_dofs, output_index
@@ -105,18 +106,19 @@ class KnownTurbine:
             slopes[..., k] = (self.mass(dofs, point + step, azimuth) - mass) / _STEP
         return slopes
 
-    def masses(self, files: LinFiles, more_pitch: float = 0.0) -> list[np.ndarray]:
-        """Return the turbine's mass matrix in the degrees of freedom of each record."""
+    def mean_mass(self, files: LinFiles, more_pitch: float = 0.0) -> np.ndarray:
+        """Return the mass matrix (q, q) in the fixed frame, with all six platform motions."""
         pitch = files.blade_pitch(np.nan)
         if np.isnan(pitch):
             pitch = self._blade_pitch(files)
-        return [self._record_mass(record, pitch + more_pitch) for record in files.records]
+        masses = [self._record_mass(record, pitch + more_pitch) for record in files.records]
+        return mean_mass(files.records, masses, self.structure.rotor.blades)
 
     def _record_mass(self, record: Linearisation, pitch: float) -> np.ndarray:
         free, positions, _ = mechanical_dofs(record)
         dofs = with_platform(free)
         point = reindex(record.state_point[positions], free, dofs)
-        return reindex(self.mass(dofs, point, record.azimuth, pitch), dofs, free, 0, 1)
+        return self.mass(dofs, point, record.azimuth, pitch)
 
     def _blade_pitch(self, files: LinFiles) -> float:
         """Return the blade pitch [rad] of files that do not state it; it turns the blade modes.
@@ -135,7 +137,8 @@ class KnownTurbine:
         accelerations = record.A[np.ix_(rates, positions)] @ collective
 
         def work(pitch: float) -> float:
-            forces = self._record_mass(record, pitch)[dofs.index("tower_fa1")] @ accelerations
+            mass = reindex(self._record_mass(record, pitch), with_platform(dofs), dofs, 0, 1)
+            forces = mass[dofs.index("tower_fa1")] @ accelerations
             return forces @ forces
 
         return minimize_scalar(work, bounds=np.radians([-10, 100]), options={"xatol": 1e-3}).x

@@ -88,10 +88,10 @@ class Derivatives:
 
     @property
     def is_supported(self) -> bool:
-        """Whether water, moorings or springs hold the platform, which otherwise falls freely."""
+        """Whether water, moorings, springs or a lock hold the platform, which otherwise falls."""
         # Wind shear makes the load on a free turbine depend on heave, but less than buoyancy does.
         surge, _, heave = -np.diag(self.accelerations)[:3]
-        return bool(max(surge, heave / 10) > SLOWEST_SUPPORT**2)
+        return bool(not self.free[2] or max(surge, heave / 10) > SLOWEST_SUPPORT**2)
 
     def extended(self, values: NDArray, *axes: int) -> NDArray:
         """Return values of the `free_dofs` over all `dofs`, by default along the last axis."""

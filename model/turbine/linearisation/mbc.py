@@ -230,11 +230,17 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
 
 
 def mean_mass(records: Sequence[Linearisation], masses: Sequence[NDArray], blades: int) -> NDArray:
-    """Return the mean (q, q) in the fixed frame of a mass matrix for each record."""
+    """Return the mean (q, q) in the fixed frame of a mass matrix for each record.
+
+    The matrices may have platform motions that the records lack, in their usual places.
+    """
     first = records[0]
     states = blade_groups(first.state_names, first.state_rotating, blades)
     moving = np.flatnonzero((np.array(first.state_dof) != "") & (first.state_rate == 0))
-    turn = _state_transformation(records, states)[0][:, moving[:, None], moving]
+    # Platform motions come first and are not transformed, so it does not matter which are added.
+    added = len(masses[0]) - len(moving)
+    turn = np.tile(np.eye(len(masses[0])), (len(records), 1, 1))
+    turn[:, added:, added:] = _state_transformation(records, states)[0][:, moving[:, None], moving]
     weights = azimuth_weights([record.azimuth for record in records], blades)[0]
     return np.tensordot(weights, np.linalg.solve(turn, masses @ turn), 1)
 

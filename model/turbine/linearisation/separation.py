@@ -96,6 +96,11 @@ class Separation:
         accelerations = self.files.accelerations
         modelled = self.support_mass @ accelerations[:6]
         forces = self.mass @ accelerations
+        # A lock takes up whatever load it gets, so the support's equation does not give Y there.
+        # F is then that of the structure. Y matters even so, by its lever about the tower base.
+        locked = ~self.files.free[:6]
+        modelled[locked] = -forces[:6][locked]
+        modelled[locked, 6 : len(self._scale)] += self._bending_loads[locked]
         forces[:6] += self.with_outputs(modelled, self.base_outputs[1], self.measured)
         return forces
 

@@ -64,6 +64,45 @@ class TowerBase:
         }
 
 
+@dataclass(frozen=True, eq=False, kw_only=True)
+class BaseModes:
+    """The k modes of a free hull, of whose shapes only the motion of the tower base is known.
+
+    The platform motions are those of the hull's mean axes. Water and moorings act on these alone.
+
+    Attributes
+    ----------
+    motion : (6, k) array
+        Of the tower base per unit of each mode, as a rigid motion about the origin [m, rad].
+    modal_mass : float
+        Of every mode [kg].
+    frequency, damping_ratio : (k,) array
+        In the water, without the turbine [rad/s, -].
+    """
+
+    motion: NDArray
+    modal_mass: float
+    frequency: NDArray
+    damping_ratio: NDArray
+
+    @property
+    def base(self) -> TowerBase:
+        """How the modes, named "hull1" and so on, move the turbine."""
+        return TowerBase(tuple(f"hull{k + 1}" for k in range(len(self.frequency))), self.motion)
+
+    @property
+    def matrices(self) -> ConstantMatrices:
+        """The equations of the modes."""
+        return ConstantMatrices(
+            "modes of the hull",
+            self.base.modes,
+            mass=self.modal_mass * np.eye(len(self.frequency)),
+            damping=self.modal_mass * np.diag(2 * self.damping_ratio * self.frequency),
+            stiffness=self.modal_mass * np.diag(self.frequency**2),
+            source="SubDyn's states in the linearisation",
+        )
+
+
 class TurbineOnHull:
     """A `LinearTurbine` with the modes of the hull as further degrees of freedom.
 

@@ -1,0 +1,56 @@
+"""A check of the separation: turbine and support together must have the modes of their file."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import numpy as np
+from scipy.optimize import linear_sum_assignment
+
+from model.dynamics.dofs import Dofs
+from model.dynamics.force import ConstantMatrices, widen
+from model.turbine.linearisation.state_space import Linearisation
+from model.turbine.linearisation.substructure import subdyn_states
+from model.turbine.linearisation.turbine import mechanical_dofs
+
+_FASTEST = 2 * np.pi  # rad/s; it includes the first tower and blade modes
+_MOST_DAMPING = 0.5  # of critical; near 1, small changes move an eigenvalue far
+
+
+def eigenvalue_error(
+    record: Linearisation, parts: Sequence[ConstantMatrices], dofs: Dofs, slowest: float
+) -> tuple[float, float] | None:
+    """Compare the eigenvalues of the sum of some parts with those of a record in the fixed frame.
+
+    Parameters
+    ----------
+    dofs : tuple of str
+        Those of the record, and then any modes of the hull.
+    slowest : float
+        The modes from this frequency [rad/s] up to 1 Hz are compared.
+
+    Returns
+    -------
+    tuple of float, or None
+        The largest relative distance in the complex plane, and the period [s] of that mode. None if
+        the parts have no oscillating mode in the band.
+    """
+    parts = [widen(part, dofs) for part in parts]
+    mass = np.sum([part.mass for part in parts], axis=0)
+    restoring = np.sum([np.hstack([part.stiffness, part.damping]) for part in parts], axis=0)
+    kinematics = np.eye(len(dofs), 2 * len(dofs), len(dofs))
+    of_parts = np.linalg.eigvals(np.vstack([kinematics, -np.linalg.solve(mass, restoring)]))
+    oscillates = np.abs(of_parts.real) < _MOST_DAMPING * np.abs(of_parts)
+    of_parts = of_parts[oscillates & (of_parts.imag > slowest) & (of_parts.imag < _FASTEST)]
+    if not of_parts.size:
+        return None
+
+    _, positions, velocities = mechanical_dofs(record)
+    amplitudes, rates = subdyn_states(record)
+    states = [*positions, *velocities, *amplitudes, *rates]
+    of_file = np.linalg.eigvals(record.A[np.ix_(states, states)])
+
+    distance = np.abs(of_file / of_parts[:, None] - 1)
+    modes, partners = linear_sum_assignment(distance)
+    errors = distance[modes, partners]
+    return float(errors.max()), float(2 * np.pi / of_parts[modes[errors.argmax()]].imag)

@@ -1,0 +1,144 @@
+"""The elastic hull in a linearisation that has the states of SubDyn.
+
+SubDyn describes the hull by the motion of its interface, which is ElastoDyn's platform, and by
+Craig-Bampton modes η with that interface clamped. They are coupled by inertia alone:
+
+    M x'' + L η'' = f,      Lᵀ x'' + M_η η'' + B η' + K η = 0,
+
+where x are ElastoDyn's degrees of freedom. With η'' = 0, the first equation is that of a rigid
+hull, from which the turbine is separated as usual. The file states neither M_η nor K, but they can
+be found for the deformations that the tower causes. See "SubDyn's states" in
+docs/theory/linear_turbine.md.
+
+References
+----------
+E. L. Wilson, M.-W. Yuan and J. M. Dickens, Dynamic analysis by direct superposition of Ritz
+vectors, Earthquake Engineering and Structural Dynamics 10 (1982) 813-821.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.turbine.linearisation.state_space import RATE, Linearisation
+from model.turbine.linearisation.turbine import input_columns, mechanical_dofs
+from model.turbine.structure.elastic_base import BaseModes
+from model.turbine.structure.tower import TOWER_MODES
+
+_RITZ_BLOCKS = 2  # the static deformations, and those under their own inertia forces
+_DEPENDENT = 1e-2  # of the strain energy of a shape; the couplings that are neglected are smaller
+_FASTEST = 2 * np.pi * 20  # rad/s; a faster mode acts as a spring, and its mass is lost in rounding
+_LEAST_DAMPING = 1e-3  # of critical, for the same reason
+
+
+def subdyn_states(record: Linearisation) -> tuple[list[int], list[int]]:
+    """Return the indices of the amplitudes of SubDyn's modes, and those of their rates."""
+    names = record.state_names
+    states = [k for k, name in enumerate(names) if name.startswith("SD ")]
+    return [k for k in states if RATE not in names[k]], [k for k in states if RATE in names[k]]
+
+
+def with_rigid_hull(record: Linearisation) -> Linearisation:
+    """Return a record in which SubDyn's modes take the amplitudes that leave them unaccelerated."""
+    amplitudes, rates = subdyn_states(record)
+    if not amplitudes:
+        return record
+    inverse = np.linalg.inv(record.A[np.ix_(rates, amplitudes)])
+    to_states = record.A[:, amplitudes] @ inverse
+    to_outputs = record.C[:, amplitudes] @ inverse
+    rigid = replace(
+        record,
+        A=record.A - to_states @ record.A[rates],
+        B=record.B - to_states @ record.B[rates],
+        C=record.C - to_outputs @ record.A[rates],
+        D=record.D - to_outputs @ record.B[rates],
+    )
+    if record.state_derivative is None:
+        return rigid
+    acceleration = record.state_derivative[rates]  # the hull need not be in equilibrium
+    changes = zip(record.output_point, to_outputs @ acceleration, strict=True)
+    return replace(
+        rigid,
+        state_derivative=record.state_derivative - to_states @ acceleration,
+        output_point=tuple(
+            mean - change if np.ndim(mean) == 0 else mean for mean, change in changes
+        ),
+    )
+
+
+def hull_modes(
+    record: Linearisation, turbine_mass: NDArray, hull_mass: NDArray
+) -> BaseModes | None:
+    """Return the modes of the free hull that loads at the tower base excite.
+
+    Parameters
+    ----------
+    record : Linearisation
+        In the fixed frame, with SubDyn's states and all six platform motions.
+    turbine_mass : (q, q) array
+        In ElastoDyn's degrees of freedom.
+    hull_mass : (6, 6) array
+        Of the rigid hull with its added mass, about the platform's reference point.
+
+    Returns
+    -------
+    BaseModes or None
+        About that point. None if neither a tower mode nor an input loads the interface.
+    """
+    dofs, positions, velocities = mechanical_dofs(record)
+    amplitudes, rates = subdyn_states(record)
+    of_tower = [k for k, dof in zip(positions, dofs, strict=True) if dof in TOWER_MODES]
+    of_loads = input_columns(record, "ED Platform [XYZ] (force|moment)")
+    by_load = np.hstack([record.A[:, of_tower], record.B[:, of_loads]])
+    if not by_load.size:
+        return None
+
+    # The block of the modes is -M*⁻¹ K, where M* is their mass with the whole floater free.
+    flexibility = -np.linalg.inv(record.A[np.ix_(rates, amplitudes)])  # K⁻¹ M*
+    # A mode leaves the momentum of the floater unchanged, so turbine and hull recoil.
+    recoil = -record.A[np.ix_(velocities, amplitudes)] @ flexibility
+    momentum = turbine_mass[:6] @ recoil
+    mean_axes = -np.linalg.solve(hull_mass, momentum)
+    base_motion = recoil[:6] - mean_axes
+
+    # Each shape Ψ is found together with its elastic force K Ψ, which is all that is needed of K.
+    rigid_acceleration = (by_load[velocities] - recoil @ by_load[rates])[:6]
+    shapes = [flexibility @ by_load[rates]]
+    forces = [base_motion.T @ hull_mass @ rigid_acceleration]
+    for _ in range(1, _RITZ_BLOCKS):
+        shapes.append(flexibility @ shapes[-1])
+        forces.append(flexibility.T @ forces[-1])  # M* Ψ, because K and M* are symmetric
+    shape, force = _of_unit_stiffness(np.hstack(shapes), np.hstack(forces))
+
+    # The mass about the mean axes is M* less the kinetic energy of the recoil.
+    of_recoil = recoil[:6].T @ momentum + mean_axes.T @ hull_mass @ mean_axes
+    mass = force.T @ flexibility @ shape - shape.T @ of_recoil @ shape
+    damping = -force.T @ flexibility @ record.A[np.ix_(rates, rates)] @ shape
+    return _uncoupled(base_motion @ shape, mass, damping, hull_mass[0, 0])
+
+
+def _of_unit_stiffness(shape: NDArray, force: NDArray) -> tuple[NDArray, NDArray]:
+    """Return the independent combinations of shapes and their forces (k, m) with Ψᵀ K Ψ = I."""
+    stiffness = (shape.T @ force + force.T @ shape) / 2
+    scale = np.where(np.diag(stiffness) > 0, np.diag(stiffness), np.inf) ** -0.5
+    energy, directions = np.linalg.eigh(stiffness * np.outer(scale, scale))
+    independent = energy > _DEPENDENT
+    weights = scale[:, None] * directions[:, independent] / np.sqrt(energy[independent])
+    return shape @ weights, force @ weights
+
+
+def _uncoupled(motion: NDArray, mass: NDArray, damping: NDArray, modal_mass: float) -> BaseModes:
+    """Return the modes of shapes with unit stiffness, scaled to a modal mass [kg]."""
+    masses, modes = np.linalg.eigh((mass + mass.T) / 2)
+    frequency = np.maximum(masses[::-1], _FASTEST**-2) ** -0.5
+    modes = modes[:, ::-1]
+    damping_ratio = np.diag(modes.T @ damping @ modes) * frequency / 2
+    return BaseModes(
+        motion=motion @ modes * frequency * np.sqrt(modal_mass),
+        modal_mass=float(modal_mass),
+        frequency=frequency,
+        damping_ratio=np.maximum(damping_ratio, _LEAST_DAMPING),
+    )
