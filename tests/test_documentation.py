@@ -286,7 +286,7 @@ def test_the_demo_leaves_no_doubt(tmp_path, cli):
             "warning|not checked|inconclusive|outside", result.out + result.err, re.I
         )
         assert step.result.is_file()
-    report = (tmp_path / "oc4" / "report.html").read_text(encoding="utf-8")
+    report = (tmp_path / "demo" / "report.html").read_text(encoding="utf-8")
     assert report.index("Hull, turbine and mooring lines") < report.index('<div class="cards">')
     assert "line 2, storm" in report  # the card of the largest tension
 

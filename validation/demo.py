@@ -36,14 +36,14 @@ def steps(example: Path, out: Path) -> list[Step]:
             "RAOs, responses and loads",
             "The study joins the .lin files with WAMIT tables, MAP++ moorings, the blade data and"
             " the ROSCO controller. Its load cases are white-noise waves, power production with the"
-            " controller in the loop, and a storm.",
-            ["run", study, "-o", out / "oc4"],
-            out / "oc4" / "report.html",
+            " controller in the loop, and a storm. The wave forces are of first order.",
+            ["run", study, "-o", out / "demo"],
+            out / "demo" / "report.html",
         ),
         Step(
             "Validation against OpenFAST",
-            "RAOs are extracted from six OpenFAST simulations in white-noise waves. They are"
-            " compared with those of the model, as are the statistics and three free decays.",
+            "RAOs are extracted from six OpenFAST simulations of the parked turbine in white-noise"
+            " waves. They are compared with the model, as are the statistics and three free decays.",
             ["validate", study, "-o", out / "validation"],
             out / "validation" / "validation.html",
         ),
@@ -56,9 +56,10 @@ def steps(example: Path, out: Path) -> list[Step]:
         ),
         Step(
             "Co-simulation",
-            "FMPy steps the FMU through the waves and the rotor-averaged wind of an OpenFAST"
-            " simulation at 18 m/s, and the two sets of time series are compared. That simulation"
-            " has no drag on the tower, so its mean surge is smaller.",
+            "FMPy steps the FMU through an OpenFAST simulation at 18 m/s. It gets the recorded"
+            " waves and the uniform wind that explains the recorded rotor torque, so platform"
+            " and tower are the real test. The turbulence across the rotor is not recorded, and"
+            " that simulation has no drag on the tower; expect differences of about 10 %.",
             ["simulate", fmu, "--elevation", record, "-o", out / "cosimulation"],
             out / "cosimulation" / "series.png",
         ),

@@ -538,7 +538,11 @@ def subtracted_parts(assembly: OperatingPoints, point: OperatingPoint) -> Table 
 
 def assumptions(assembly: OperatingPoints) -> list[str]:
     """Return the assumptions of a model and of its options."""
-    return [*method_assumptions(assembly.model.options, assembly.cases), *_moorings(assembly)]
+    model = assembly.model
+    listed = [*method_assumptions(model.options, assembly.cases), *_moorings(assembly)]
+    if model.drift is None and model.drift_members is None:
+        listed.append("Second-order wave drift forces are omitted; see DriftFile and WaveDrift.")
+    return listed
 
 
 def method_assumptions(options: ModelOptions, cases: Sequence[LoadCase]) -> list[str]:
@@ -572,7 +576,7 @@ def _extremes(item: LoadCaseResult) -> str:
     duration, thrust = item.statistics.duration, ", simulated thrust" if is_simulated(item) else ""
     return (
         f"Expected maximum and minimum in {duration:g} s (Davenport 1964), with skewness and"
-        f" kurtosis of slow drift{thrust} and stiffening moorings (Winterstein 1994)."
+        f" kurtosis of any slow drift{thrust} and stiffening moorings (Winterstein 1994)."
     )
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import FAIL, counted, notes_of
+from fowtio.alerts import FAIL, counted, first_few, notes_of
 from fowtio.atomic import atomic_file, slug
 from fowtio.report.document import (
     Block,
@@ -114,9 +114,13 @@ def _lead(study: StudyValidation) -> str:
     cases = " and ".join(counted(n, f"{use} case") for use, n in counts.items() if n)
     by_openfast = ["OpenFAST" in comparison.description for comparison in study.comparisons]
     reference = "OpenFAST" if by_openfast and all(by_openfast) else "reference data"
+    compared = {comparison.case for comparison in study.comparisons}
+    others = [case.name for case in study.assembly.cases if case.name not in compared]
+    scope = f" The verdict does not cover {first_few(others)}." if others else ""
     return (
         f"This report compares the frequency-domain model with {reference} in {cases}. The"
         " prediction is the result of fowtio run. The replay uses the recorded waves and wind."
+        f"{scope}"
     )
 
 

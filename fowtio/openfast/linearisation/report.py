@@ -96,7 +96,7 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
             lead=_MBC_LEAD,
             inputs=files,
         ),
-        summary=[table, *diagram.tables(max_frequency)[:2]],
+        summary=[table, replace(diagram.tables(max_frequency)[0], whole=True)],
         sections=[
             campbell_section(diagram, max_frequency),
             Section("Operating points", [table], fold=modes),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from dataclasses import replace
 from pathlib import Path
 
@@ -342,6 +343,9 @@ def _radial_pontoons(hull: Hull, refine: int, size: float, around: int) -> list[
 
 def load_capytaine():
     """Return the module capytaine without its log; raise ModelError when it is not installed."""
+    # Capytaine configures the root logger of the user's process unless that has a handler.
+    placeholder = logging.NullHandler()
+    logging.root.addHandler(placeholder)
     try:
         import capytaine
     except ImportError as error:
@@ -349,5 +353,7 @@ def load_capytaine():
             "the boundary-element solver needs Capytaine, which is not installed: "
             + install_hint("bem")
         ) from error
-    capytaine.set_logging("ERROR")
+    finally:
+        logging.root.removeHandler(placeholder)
+    logging.getLogger("capytaine").setLevel(logging.ERROR)
     return capytaine
