@@ -43,7 +43,7 @@ def steps(example: Path, out: Path) -> list[Step]:
         Step(
             "Validation against OpenFAST",
             "RAOs are extracted from six OpenFAST simulations of the parked turbine in white-noise"
-            " waves. They are compared with the model, as are the statistics and three free decays.",
+            " waves. They are compared with the model, as are statistics and three free decays.",
             ["validate", study, "-o", out / "validation"],
             out / "validation" / "validation.html",
         ),
