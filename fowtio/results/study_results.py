@@ -141,9 +141,12 @@ class StudyResults(Results, Labelled):
 
         Raises
         ------
-        ValueError
+        ModelError
             No load case has a result.
         """
+        if not self.loads:
+            errors = " ".join(alert.message for alert in self.alerts if alert.severity == ERROR)
+            raise ModelError(f"no load case has a result. {errors}".strip())
         frames = [item.to_pandas(resultants=resultants) for item in self.loads]
         return pd.concat(frames, keys=[item.case.name for item in self.loads], names=["case"])
 

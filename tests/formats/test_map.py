@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.deck.account.entries import file_account, omissions
 from fowtio.formats.mooring.map import MAP, map_mooring, read_map, write_map
+from fowtio.formats.recording import recording
 from fowtio.formats.registry import recognise
 from model.mooring.system import MooringSystem, mooring_state
 
@@ -276,3 +277,22 @@ def test_a_stack_of_designs_is_not_a_file(tmp_path):
     stack = MooringSystem(**(values | {"length": np.stack([system.length, system.length])}))
     with pytest.raises(ModelError, match="stack"):
         write_map(stack, tmp_path / "stack.dat")
+
+
+@pytest.mark.parametrize("flag", ["linear_spring", "omit_contact"])
+def test_a_flag_that_acts_is_accounted_as_used(tmp_path, flag):
+    with recording() as record:
+        mooring(tmp_path, SAMPLE.replace("gx_pos", flag))
+    entries = file_account(tmp_path / "map.dat", MAP, record)
+    assert [entry.state for entry in entries if entry.name == flag] == ["used"]
+
+
+def test_negative_friction_is_none_and_reported(tmp_path):
+    assert mooring(tmp_path, SAMPLE.replace("E8  1.0", "E8  -1")).seabed_friction[0] == 0
+    assert [entry.name for entry in omissions(file_account(tmp_path / "map.dat", MAP))] == ["CB"]
+
+
+@pytest.mark.parametrize("angle", ["1e-30", "360", "-240"])
+def test_a_copy_on_top_of_another_is_refused_with_its_line(tmp_path, angle):
+    with pytest.raises(FormatError, match=r"line 25.*2 sets of lines"):
+        mooring(tmp_path, SAMPLE.replace("repeat 240", f"repeat {angle}"))

@@ -175,7 +175,16 @@ def _node_text(system: MooringSystem, i: int) -> str:
 def _repeat(file: MooringFile) -> list[float]:
     """Return the angles of the repeat option [deg]."""
     repeats = [(i, row) for i, row in file.rows["options"] if row[0].lower() == "repeat"]
-    return [number_at(file.path, i, text) for i, row in repeats for text in row[1:]]
+    angles = [number_at(file.path, i, text) for i, row in repeats for text in row[1:]]
+    copies = Counter(round(angle, 6) % 360 for angle in (0.0, *angles))
+    if len(set(copies.values())) > 1:  # doubling all lines, as for pairs of tendons, is no mistake
+        angle, count = copies.most_common(1)[0]
+        expected = "angles of repeat that differ from each other and from 0"
+        hint = "The lines of the table already stand at 0 deg; correct or remove the angle"
+        raise FormatError(
+            file.path, repeats[-1][0], expected, f"{count} sets of lines at {angle:g} deg", hint
+        )
+    return angles
 
 
 def _value(path: Path, i: int, text: str) -> float:
@@ -207,6 +216,7 @@ def _line(
         raise FormatError(path, i, "a line type of the file", row[1], f"Known: {', '.join(types)}")
     type_line, line_type = types[row[1].lower()]
     diameter, mass, stiffness, friction = (number_at(path, type_line, v) for v in line_type[1:5])
+    friction = max(friction, 0.0)  # MAP++ accepts a negative one; the account reports it
     if "(kn)" in file.units.get("line types", [])[3:4] and stiffness < _SOFTEST * mass:
         stiffness *= 1000
     for node in row[3:5]:

@@ -131,5 +131,6 @@ def _map_items(file: MooringFile) -> Iterator[Item]:
             if name := name.lstrip("-"):  # a row of dashes may close the file
                 yield Item(name, values or [""], line, section=section)
     for line, cells in file.rows["lines"]:
-        flags = (flag for flag in list(cells)[_MAP_FLAGS:] if flag[0].isalpha())
-        yield from (Item(flag, [""], line, section="lines") for flag in flags)
+        for column, flag in enumerate(cells):
+            if column >= _MAP_FLAGS and flag[0].isalpha():
+                yield Item(flag, [""], line, column, section="lines")

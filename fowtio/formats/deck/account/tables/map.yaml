@@ -1,6 +1,10 @@
 title: MAP++
 part: mooring
 rows:
+- not_modelled: CB
+  when: x < 0
+  minor: true
+  text: A negative friction coefficient is taken as 0. It only affects a line that rests on the seabed.
 - {used: LineType Diam MassDenInAir EA CB, table: line types, when: column.LineType.count(LineType) > 1}
 - no_effect: CIntDamp Ca Cdn Cdt
   text: MAP++ is quasi-static and ignores it.
