@@ -107,7 +107,7 @@ def simulate(
     elevation: Annotated[
         Path | None, option("time series with the waves (Wave1Elev); an FMU also takes its wind")
     ] = None,
-    wind: Annotated[Path | None, option("TurbSim wind field (.bts) for a study")] = None,
+    wind: Annotated[Path | None, option("TurbSim wind field (.bts, .wnd) for a study")] = None,
     controller: Annotated[
         Path | None, option("input file of ROSCO (DISCON.IN), which then controls an FMU")
     ] = None,

@@ -56,9 +56,10 @@ def require_coefficients(deck: Deck) -> None:
 def missing_files(deck: Deck) -> Iterator[Missing]:
     """Yield the missing files without which OpenFAST can still run."""
     yield from missing_hydrodynamics(deck)
-    field = deck.inflow and deck.inflow.turbsim
-    if field and find_file(field.parent, field.name) is None:
-        yield Missing(field.name, "FileName_BTS", "Only load cases of a study file have wind.")
+    field = deck.inflow and deck.inflow.field
+    if field and not field.is_file():
+        named_by = "FileNameRoot" if field.suffix == ".wnd" else "FileName_BTS"
+        yield Missing(field.name, named_by, "Only load cases of a study file have wind.")
     if deck.servodyn is None or deck_library(deck.servodyn) is not None:
         return
     name = Path(read_input(deck.servodyn.path).text("DLL_FileName", "").replace("\\", "/")).name

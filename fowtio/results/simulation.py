@@ -17,7 +17,8 @@ from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.atomic import atomic_folder, safe_name
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.openfast.output import write_outb
-from fowtio.formats.openfast.turbsim import read_turbsim
+from fowtio.formats.openfast.turbsim import hub_wind
+from fowtio.formats.openfast.wind_files import read_wind_field, require_rotor_inside
 from fowtio.formats.series.channels import WAVE, file_channels
 from fowtio.formats.series.read import SeriesSource, read_timeseries
 from fowtio.formats.series.table import write_series_csv
@@ -62,9 +63,11 @@ def simulate(
     seed : int
         Of the random phases of all that is not given.
     waves : path, TimeSeries or DataFrame, optional
-        A time series with the channel Wave1Elev. If it has Azimuth, the rotor follows that.
+        OpenFAST's wave file (.Elev), or a time series with the channel Wave1Elev. If that has
+        Azimuth, the rotor follows that.
     wind : path, optional
-        A wind field of TurbSim (.bts) with the mean wind speed of the load case.
+        A wind field of TurbSim (.bts, or .wnd with its .sum) that covers the rotor, and has the
+        mean wind speed of the load case at the hub.
 
     Returns
     -------
@@ -154,14 +157,18 @@ def _recorded(record: TimeSeries) -> tuple[np.ndarray, dict[str, np.ndarray]]:
 
 def _checked_field(result: LoadCaseResult, path: Path) -> WindField:
     """Return a wind field that the turbine of a load case can sample."""
-    field, speed = read_turbsim(path), result.case.wind_speed
-    if result.point.system.linear_turbine.turbulence is None:
+    point, speed = result.point, result.case.wind_speed
+    field = read_wind_field(path, point.structure.hub_height)
+    if point.system.linear_turbine.turbulence is None:
         raise ModelError(
             f"{path}: a wind field needs a load case with turbulence, and AeroDyn's blade data"
         )
-    if abs(field.mean_speed - speed) > _SAME_WIND * speed:
+    lateral = -point.turbine.frame.inverse.position[1]
+    require_rotor_inside(field, point.structure.rotor.diameter, lateral)
+    at_hub = np.hypot(*hub_wind(field)[:, :2].mean(axis=0, dtype=float))
+    if abs(at_hub - speed) > _SAME_WIND * speed:
         raise ModelError(
-            f"{path}: the mean wind speed is {field.mean_speed:.3g} m/s, but that of load case"
+            f"{path}: the mean wind speed is {at_hub:.3g} m/s at the hub, but that of load case"
             f" {result.case.name!r} is {speed:.3g} m/s"
         )
     return field

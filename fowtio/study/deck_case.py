@@ -10,6 +10,7 @@ from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.inflowwind import HubWind
+from fowtio.formats.openfast.wind_files import require_rotor_inside
 from model.environment.sea import SeaState
 from model.turbine.aero.aerodynamics import Parked
 
@@ -37,7 +38,17 @@ def deck_load_case(
             "Operation needs a supported controller, a RotorTable in the study, or linearisations."
         )
         return _case(deck, sea, HubWind()), [_alert(text, effect=1.0)]
-    return case, [_alert(text) for text in _differences(deck, wind)]
+    return case, [*map(_alert, _differences(deck, wind)), *_small_grid(deck, wind)]
+
+
+def _small_grid(deck: Deck, wind: HubWind) -> Iterator[Alert]:
+    """Yield a warning if the wind field misses a part of the rotor; the load case is unaffected."""
+    try:
+        if wind.grid is not None:
+            require_rotor_inside(wind.grid, deck.elastodyn.structure.rotor.diameter)
+    except FormatError as error:
+        text = f"The deck's wind field gives the load case, but is too small to simulate: {error}."
+        yield Alert(severity=WARNING, code="small_wind_field", message=text)
 
 
 def _case(deck: Deck, sea: SeaState, wind: HubWind) -> LoadCase:

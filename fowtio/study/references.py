@@ -97,7 +97,7 @@ class Reference(RecordSetup):
     wind_fields: tuple[Path, ...] = entry(
         "WindFields",
         FILES,
-        "wind field of each time series (TurbSim, .bts), for turbines in operation; -: the wind is"
+        "wind field of each time series (.bts or .wnd), for turbines in operation; -: the wind is"
         " found from the time series",
         (),
     )

@@ -19,7 +19,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.openfast.input import read_input
-from fowtio.formats.openfast.turbsim import read_turbsim
+from fowtio.formats.openfast.wind_files import read_wind_field
 from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
@@ -245,10 +245,11 @@ def _without_transient(records: Records, modes: Modes) -> Records:
 
 def _field_of_deck(deck: Deck, records: Records, heading: float) -> tuple[Path, ...]:
     """Return the wind field that a deck names, if the only record was made with it."""
-    path = None if deck.inflow is None else deck.inflow.turbsim
+    path = None if deck.inflow is None else deck.inflow.field
     if path is None or not path.is_file() or records.wind_x is None or len(records.wind_x) > 1:
         return ()
-    _, agreement = start_in_field(read_turbsim(path), records.wind_x[0], records.step, heading)
+    field = read_wind_field(path, deck.elastodyn.structure.hub_height)
+    _, agreement = start_in_field(field, records.wind_x[0], records.step, heading)
     return (path,) if agreement > SAME else ()
 
 

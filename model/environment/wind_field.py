@@ -37,7 +37,7 @@ class WindField:
     velocity : (t, b, a, 3) array
         Along x, y, z [m/s].
     mean_speed : float
-        At hub height, as the header says [m/s].
+        With which the field travels: that of the header [m/s].
     hub_height : float
         [m]
     """

@@ -379,9 +379,9 @@ def test_inflow_kinds(fst):
     assert read_inflowwind(path).at_hub(90.0, 600.0).speed == 11.0
     samples.set_value(path, "WindType", "3")
     samples.set_value(path, "FileName_BTS", '"wind\\a.bts"')
-    assert read_inflowwind(path).turbsim == fst.parent / "wind" / "a.bts"
+    assert read_inflowwind(path).field == fst.parent / "wind" / "a.bts"
     samples.to_version(fst, 2)
-    assert read_inflowwind(path).turbsim == fst.parent / "wind" / "a.bts"
+    assert read_inflowwind(path).field == fst.parent / "wind" / "a.bts"
     samples.set_value(path, "WindType", "9")
     with pytest.raises(FormatError, match="WindType"):
         read_inflowwind(path)

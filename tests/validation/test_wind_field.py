@@ -53,12 +53,13 @@ def test_a_record_may_outlast_its_field_in_any_direction(made, monkeypatch, degr
     u, v = np.random.default_rng(1).normal(size=(2, 480))
     field = made(lambda t, y, z: 10 + u[:, None, None] + 0 * y + 0.01 * (z - 90))
     field = replace(field, velocity=field.velocity + v[:, None, None, None] * [0, 1, 0])
-    monkeypatch.setattr(rotor_wind, "read_turbsim", lambda path: field)
+    monkeypatch.setattr(rotor_wind, "read_wind_field", lambda path, height: field)
     heading, samples = np.radians(degrees), (60 + np.arange(800)) % 480
     hub = ((10 + u + 1j * v) * np.exp(1j * heading)).real[samples]
     rotor = rotor_sensitivity(126.0, 1, 1.2, 10.0)
     point = SimpleNamespace(
         rotor=rotor,
+        structure=SimpleNamespace(hub_height=90.0, rotor=SimpleNamespace(diameter=126.0)),
         turbine=SimpleNamespace(frame=Frame()),
         operation=SimpleNamespace(wind_heading=heading),
         system=SimpleNamespace(linear_turbine=SimpleNamespace(loads_blades=False, rotates=False)),

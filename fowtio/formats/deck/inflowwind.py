@@ -14,10 +14,12 @@ from fowtio.formats.deck.layouts import INFLOW, with_distinct_names
 from fowtio.formats.format import Format
 from fowtio.formats.openfast import wind_files
 from fowtio.formats.openfast.input import InputFile, gives, read_input
-from fowtio.formats.openfast.turbsim import WindField, hub_wind, read_turbsim
+from fowtio.formats.openfast.turbsim import WindField, hub_wind
 from fowtio.formats.text import find_file
 
 _NEGLIGIBLE = 0.01  # of the wind speed, or rad
+_LOWEST_ROW = 0.05  # of the hub height; a power law cannot be fitted at the surface
+_TURBSIM, _BLADED = 3, 4
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -34,6 +36,8 @@ class HubWind:
         Power-law exponent that gives the vertical gradient at the hub.
     omitted : tuple of str
         What else the wind file contains.
+    grid : WindField or None
+        The first time step of a wind field.
     """
 
     speed: float = 0.0
@@ -41,6 +45,7 @@ class HubWind:
     heading: float = 0.0
     shear: float = 0.0
     omitted: tuple[str, ...] = ()
+    grid: WindField | None = None
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -49,7 +54,7 @@ class InflowWind:
 
     path: Path
     kind: str
-    turbsim: Path | None
+    field: Path | None
     input: InputFile
 
     def at_hub(self, height: float, duration: float) -> HubWind:
@@ -62,10 +67,17 @@ def read_inflowwind(path: str | Path) -> InflowWind:
     source = with_distinct_names(read_input(path, INFLOW))
     known = ", ".join(f"{k} ({name})" for k, (name, _) in _KINDS.items())
     kind = source.choice("WindType", _KINDS, f"a WindType of {known}")
-    turbsim = None
-    if kind == 3:
-        turbsim = source.path.parent / source.text("FileName_BTS").replace("\\", "/")
-    return InflowWind(path=source.path, kind=_KINDS[kind][0], turbsim=turbsim, input=source)
+    field = _field_path(source) if kind in (_TURBSIM, _BLADED) else None
+    return InflowWind(path=source.path, kind=_KINDS[kind][0], field=field, input=source)
+
+
+def _field_path(source: InputFile) -> Path:
+    """Return the wind field of a file that names one; it need not exist."""
+    if source.integer("WindType") == _TURBSIM:
+        name = source.text("FileName_BTS")
+    else:
+        name = source.text("FileNameRoot") + ".wnd"
+    return find_file(source.path.parent, name) or source.path.parent / name.replace("\\", "/")
 
 
 def _heading(source: InputFile) -> float:
@@ -107,34 +119,28 @@ def _uniform(source: InputFile, height: float, duration: float) -> HubWind:
     )
 
 
-def _of_field(source: InputFile, field: WindField, height: float) -> HubWind:
-    if not field.z[0] <= height <= field.z[-1]:
-        expected, found = (
-            f"a grid around the hub at {height:g} m",
-            f"{field.z[0]:g} to {field.z[-1]:g} m",
-        )
-        raise FormatError(field.source, None, expected, found)
-    u, v, w = hub_wind(replace(field, hub_height=height)).T.astype(float)
+def _of_field(source: InputFile, height: float, duration: float) -> HubWind:
+    field = wind_files.read_wind_field(_field_path(source), height)
+    u, v, w = hub_wind(field).T.astype(float)
     angle = float(np.radians(np.degrees(np.arctan2(v.mean(), u.mean())).round(1)))
     along = u * np.cos(angle) + v * np.sin(angle)
-    profile = np.hypot(*field.velocity[..., :2].mean(axis=(0, 2), dtype=float).T)
     return HubWind(
         speed=float(along.mean()),
         std=float(along.std()),
         heading=_heading(source) + angle,
-        shear=round(float(np.polyfit(np.log(field.z), np.log(profile), 1)[0]), 3),
+        shear=_shear(field),
+        grid=replace(field, time=field.time[:1], velocity=field.velocity[:1].copy()),
         omitted=("upflow",) if abs(w.mean()) > _NEGLIGIBLE * along.mean() else (),
     )
 
 
-def _turbsim(source: InputFile, height: float, duration: float) -> HubWind:
-    return _of_field(source, read_turbsim(source.file("FileName_BTS")), height)
-
-
-def _bladed(source: InputFile, height: float, duration: float) -> HubWind:
-    folder, root = source.path.parent, source.text("FileNameRoot")
-    files = (find_file(folder, root + end) or folder / (root + end) for end in (".wnd", ".sum"))
-    return _of_field(source, wind_files.read_bladed_field(*files), height)
+def _shear(field: WindField) -> float:
+    """Return the exponent of the power law that fits the mean wind speeds of a field."""
+    profile = np.hypot(*field.velocity[..., :2].mean(axis=(0, 2), dtype=float).T)
+    rows = (field.z > _LOWEST_ROW * field.hub_height) & (profile > 0)
+    if rows.sum() < 2:
+        return 0.0
+    return round(float(np.polyfit(np.log(field.z[rows]), np.log(profile[rows]), 1)[0]), 3)
 
 
 def _hawc(source: InputFile, height: float, duration: float) -> HubWind:
@@ -178,8 +184,8 @@ def _bladed_native(source: InputFile, height: float, duration: float) -> HubWind
 _KINDS: dict[int, tuple[str, Callable[[InputFile, float, float], HubWind]]] = {
     1: ("steady", _steady),
     2: ("uniform, from a file", _uniform),
-    3: ("TurbSim", _turbsim),
-    4: ("Bladed", _bladed),
+    _TURBSIM: ("TurbSim", _of_field),
+    _BLADED: ("Bladed", _of_field),
     5: ("HAWC", _hawc),
     6: ("user-defined", _user),
     7: ("Bladed native", _bladed_native),

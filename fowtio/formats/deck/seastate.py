@@ -12,7 +12,8 @@ from fowtio.errors import Problem
 from fowtio.formats.deck.layouts import SEASTATE_FILE
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, gives, read_input
-from fowtio.formats.text import find_file, number_rows, read_lines
+from fowtio.formats.openfast.wave_files import read_elevation, read_wave_rows
+from fowtio.formats.text import find_file
 from model.environment.current import Current, WavesOnCurrent, current_velocity
 from model.environment.sea import SeaState, default_gamma, regular_wave, seas_of_components
 
@@ -155,13 +156,11 @@ def _cutoffs(deck: InputFile) -> tuple[float, float]:
 
 def _elevation(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
     """Return the seas of a record of time [s] and elevation [m], up to WaveTMax."""
-    if (table := _wave_file(deck, ".Elev", 2, notes)) is None:
+    if (path := _wave_file(deck, ".Elev", notes)) is None:
         return []
-    if len(table) < 2 or np.any(np.diff(table[:, 0]) <= 0):
-        expected = "a wave record with at least two rows and ascending times"
-        raise deck.error("WvKinFile", expected)
-    step = np.diff(table[:, 0]).mean()
-    elevation = table[: max(round(deck.positive("WaveTMax") / step), 2), 1]
+    record = read_elevation(path)
+    step = record.time[1] - record.time[0]
+    elevation = record.data[: max(round(deck.positive("WaveTMax") / step), 2), 0]
     amplitude = 2 * np.abs(np.fft.rfft(elevation, norm="forward"))
     omega = 2 * np.pi * np.fft.rfftfreq(len(elevation), step)
     return _within_cutoffs(deck, omega, amplitude, np.full(len(omega), _heading(deck)))
@@ -169,9 +168,9 @@ def _elevation(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
 
 def _components(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
     """Return the seas of rows of frequency [rad/s], height [m], heading [deg] and phase."""
-    if (table := _wave_file(deck, "", 4, notes)) is None:
+    if (path := _wave_file(deck, "", notes)) is None:
         return []
-    omega, height, heading, _ = table.reshape(-1, 4).T
+    omega, height, heading, _ = read_wave_rows(path, 4).T
     return _within_cutoffs(deck, omega, np.abs(height) / 2, np.radians(heading))
 
 
@@ -181,19 +180,14 @@ def _within_cutoffs(deck: InputFile, omega: np.ndarray, *columns: np.ndarray) ->
     return seas_of_components(*(column[inside] for column in (omega, *columns)))
 
 
-def _wave_file(deck: InputFile, suffix: str, columns: int, notes) -> np.ndarray | None:
-    """Return the numbers of a wave file, None (with a note) when it is not there."""
+def _wave_file(deck: InputFile, suffix: str, notes: list[Problem]) -> Path | None:
+    """Return the wave file, None (with a note) when it is not there."""
     name = deck.text("WvKinFile")
     path = find_file(deck.path.parent, name + suffix) or find_file(deck.path.parent, name)
     if path is None:
         text = f"wave file {name}{suffix} not found: the deck gives no sea state"
         notes.append(deck.note("WvKinFile", text))
-        return None
-    lines = read_lines(path)
-    start = next((i for i, line in enumerate(lines) if re.match(r"\s*[-+.\d]", line)), 0)
-    rows = [line for line in lines[start:] if not line.lstrip().startswith(("!", "#", "%"))]
-    row_text = f"a row of {columns} numbers"
-    return np.array(number_rows(path, rows, start + 1, (columns,), row_text))
+    return path
 
 
 def _heading(deck: InputFile) -> float:

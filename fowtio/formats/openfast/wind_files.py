@@ -1,20 +1,53 @@
-"""InflowWind's wind files other than TurbSim's: uniform wind, Bladed-style fields, HAWC boxes."""
+"""InflowWind's wind files, and the checks of a wind field against the turbine that stands in it."""
 
 from __future__ import annotations
 
 import re
 import struct
+from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.input import plain_numbers
-from fowtio.formats.openfast.turbsim import WindField
-from fowtio.formats.text import is_number, number, read_bytes, read_lines
+from fowtio.formats.openfast.turbsim import WindField, read_turbsim
+from fowtio.formats.text import find_file, is_number, number, read_bytes, read_lines
 
 _BLADED_HEADER = struct.Struct("<2hi24x3fif20x2i24x")
 _NUMBER = r"([-+]?[\d.]+(?:e[-+]?\d+)?)"
+_SWEPT = 0.99  # of the radius; cone and tilt draw the blade tips inwards
+
+
+def read_wind_field(path: Path, hub_height: float) -> WindField:
+    """Return a field of TurbSim (.bts, or .wnd with its .sum) for a hub at a height [m].
+
+    That height replaces the one of the header, which is often raised to get a taller grid. The
+    `mean_speed` remains that of the header, because InflowWind moves the field with it.
+
+    Raises
+    ------
+    FormatError
+        Also if the hub is outside the grid.
+    """
+    field = _read_bladed_field(path) if path.suffix.lower() == ".wnd" else read_turbsim(path)
+    if not field.z[0] <= hub_height <= field.z[-1]:
+        expected = f"a grid around the hub at {hub_height:g} m"
+        raise FormatError(path, None, expected, f"{field.z[0]:g} to {field.z[-1]:g} m")
+    return replace(field, hub_height=hub_height)
+
+
+def require_rotor_inside(field: WindField, diameter: float, lateral: float = 0.0) -> None:
+    """Raise FormatError unless the grid covers a rotor whose hub is at y = `lateral` [m]."""
+    hub = field.hub_height
+    room = min(field.y[-1] - abs(lateral), hub - field.z[0], field.z[-1] - hub)
+    if room < _SWEPT * diameter / 2:
+        raise FormatError(
+            field.source,
+            expected=f"a grid around the rotor of {diameter:.4g} m at a height of {hub:.4g} m",
+            found=f"a width of {np.ptp(field.y):.4g} m at {field.z[0]:.4g} to {field.z[-1]:.4g} m",
+            hint="OpenFAST stops when a blade leaves the grid; increase GridWidth and GridHeight",
+        )
 
 
 def read_uniform_wind(path: Path) -> np.ndarray:
@@ -36,13 +69,14 @@ def read_uniform_wind(path: Path) -> np.ndarray:
     return np.transpose(rows)
 
 
-def read_bladed_field(path: Path, summary: Path) -> WindField:
+def _read_bladed_field(path: Path) -> WindField:
     """Return a Bladed-style field (.wnd) as TurbSim writes it, scaled by its summary (.sum)."""
     data, size = read_bytes(path), _BLADED_HEADER.size
     *kind, dz, dy, dx, half, speed, nz, ny = _BLADED_HEADER.unpack(data[:size].ljust(size))
     count = 2 * half * nz * ny * 3
     if kind != [-99, 4, 3] or min(half, speed, nz, ny) <= 0 or len(data) < size + 2 * count:
         raise FormatError(path, None, "a complete field in TurbSim's .wnd layout", "other data")
+    summary = find_file(path.parent, f"{path.stem}.sum") or path.with_suffix(".sum")
     text = "\n".join(read_lines(summary)).lower()
     hub = _find(summary, text, "{} +hub height")
     intensity = np.array([_find(summary, text, rf"ti\({c}\) *= *{{}}") for c in "uvw"]) / 100

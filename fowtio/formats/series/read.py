@@ -9,6 +9,7 @@ import pandas as pd
 
 from fowtio.formats.format import read_head
 from fowtio.formats.openfast.output import OPENFAST_OUT, read_output
+from fowtio.formats.openfast.wave_files import read_elevation
 from fowtio.formats.series.bladed import BLADED
 from fowtio.formats.series.columns import read_columns
 from fowtio.formats.series.hawc2 import HAWC2
@@ -29,6 +30,7 @@ def read_timeseries(
     ----------
     path : path or pandas.DataFrame
         Output of OpenFAST, HAWC2 or Bladed, delimited text, a workbook, or fowtio's netCDF file.
+        A file that ends in .Elev is OpenFAST's wave file, with the channel Wave1Elev.
         A DataFrame has the time as its index or as a column, and the units in its headings,
         such as "Surge (m)", or in `attrs["units"]`.
     sheet : str
@@ -50,6 +52,8 @@ def read_timeseries(
         return path
     if not isinstance(path, pd.DataFrame):
         path = Path(path)
+        if path.suffix.lower() == ".elev":  # its contents do not say what they are
+            return read_elevation(path)
         head = read_head(path)
         for known in SERIES_FORMATS:
             if known is not SERIES_CSV and known.recognises(path, head):

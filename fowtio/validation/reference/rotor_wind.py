@@ -13,7 +13,8 @@ from scipy.interpolate import CubicSpline
 
 from fowtio.analysis.load_case_points import OperatingPoint
 from fowtio.analysis.turbine_point import ControlledPoint
-from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
+from fowtio.formats.openfast.turbsim import hub_wind
+from fowtio.formats.openfast.wind_files import read_wind_field, require_rotor_inside
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
 from model import fourier
@@ -60,8 +61,11 @@ def _field_and_start(
     point: OperatingPoint, records: Records, k: int, path: Path
 ) -> tuple[WindField, float]:
     """Return a wind field, and its time [s] at which a record begins."""
-    field, hub = read_turbsim(path), records.wind_x[k] if records.wind_x else None
-    on_tower = replace(field, y=field.y + point.turbine.frame.inverse.position[1])
+    field = read_wind_field(path, point.structure.hub_height)
+    lateral = -point.turbine.frame.inverse.position[1]
+    require_rotor_inside(field, point.structure.rotor.diameter, lateral)
+    hub = records.wind_x[k] if records.wind_x else None
+    on_tower = replace(field, y=field.y - lateral)
     return field, start_in_field(on_tower, hub, records.step, point.operation.wind_heading)[0]
 
 
