@@ -21,6 +21,7 @@ from model.dynamics.settings import Settings
 from model.environment.current import Current
 from model.hull.elastic import ElasticHull
 from model.hull.loads import HullLoads
+from model.hull.tower import base_moments
 from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
 from model.hydro.drag.elements import DragMembers, no_drag
 from model.hydro.drag.linearisation import DRAG_MODELS
@@ -412,6 +413,19 @@ class Model:
             return None
         modes = self.hull.modes_in(self.hydro, self.mooring)
         return HullLoads(modes, modes.body, self.platform, self.options.low_frequency_excitation)
+
+    @property
+    def tower_in_subdyn(self) -> bool:
+        """Whether `tower` is only the top of the tower, and TwrBsMyt is not at its real base."""
+        deck = self.source.deck if self.source else None
+        return bool(deck and deck.hull and self.tower.is_upper_part)
+
+    @property
+    def base_moment_channels(self) -> tuple[str, ...]:
+        """The fore-aft and side-side moments at the real base of the tower; none if unknown."""
+        if self.hull and self.hull.tower:
+            return tuple(load.name for load in base_moments(self.hull.tower[-1]))
+        return () if self.tower_in_subdyn else ("TwrBsMyt", "TwrBsMxt")
 
     def yawed(self, yaw_error: float) -> TurbineStructure:
         """Return the structure with the wind at an angle [rad] to the axis of the nacelle."""

@@ -8,7 +8,7 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase, point_label
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
-from fowtio.analysis.model import ModelOptions
+from fowtio.analysis.model import Model, ModelOptions
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import slug
 from fowtio.report.quantities import (
@@ -167,20 +167,28 @@ def summary(loads: Sequence[LoadCaseResult]) -> Table:
 def main_loads(loads: Sequence[LoadCaseResult]) -> Table:
     """Return the DELs of tower base, blade root and mooring lines, and the blade's extreme."""
     title = "Damage-equivalent loads (DEL) and blade loads"
-    note = f"{del_note(loads[0].settings)} The tower-base moment is that of the worst direction."
+    note = del_note(loads[0].settings)
+    if not loads[0].model.tower_in_subdyn:
+        note += " The tower-base moment is that of the worst direction."
     return table_of_records("main_loads", title, list(map(_main_loads, loads)), note)
+
+
+def tower_moments(model: Model) -> tuple[str, ...]:
+    """Return the channels that stand for the tower base in a summary."""
+    return model.base_moment_channels if model.tower_in_subdyn else (BASE_MOMENT,)
 
 
 def _main_loads(item: LoadCaseResult) -> dict[str, object]:
     """Return one row of `main_loads` by column heading, in engineering units."""
     found = item.all_statistics
     out: dict[str, object] = {"Load case": item.case.name}
-    for name in (BASE_MOMENT, "RootMyb1", "RootMxb1"):
+    of_tower = tower_moments(item.model)
+    for name in (*of_tower, "RootMyb1", "RootMxb1"):
         if name in found.names:
             k, label = found.index(name), channel_label(name)
             unit, factor = display_unit(found.units[k])
             out[f"{label}, DEL [{unit}]"] = float(found.equivalent[k]) * factor
-            if name != BASE_MOMENT:
+            if name not in of_tower:
                 extreme = max(found.maximum[k], found.minimum[k], key=abs)
                 out[f"{label}, expected extreme [{unit}]"] = float(extreme) * factor
     if lines := tension_channels(found.names):
@@ -199,7 +207,7 @@ def _key_figures(item: LoadCaseResult) -> dict[str, object]:
         (HEEL, "mean"),
         (HEEL, "std"),
         (NACELLE_ACCELERATION, "std"),
-        (BASE_MOMENT, "std"),
+        *((name, "std") for name in tower_moments(item.model)),
     ):
         if name in found.names:
             k = found.index(name)

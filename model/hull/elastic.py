@@ -82,6 +82,8 @@ class ElasticHull:
         Largest number of modes; six of them are the static deflections under the tower base.
     outputs : tuple of SectionLoad
         Those that are standard channels.
+    tower : tuple of Beam
+        Those of the frame that belong to the tower, from the top down; usually none.
     """
 
     frame: BeamFrame
@@ -90,6 +92,7 @@ class ElasticHull:
     bodies: tuple[PotentialBody, ...] = ()
     modes: int = DEFAULT_MODES
     outputs: tuple[SectionLoad, ...] = ()
+    tower: tuple[Beam, ...] = ()
 
     __repr__ = brief_repr
 
@@ -112,13 +115,14 @@ def end_load(beam: Beam, end: int, component: int) -> SectionLoad:
 
 
 def end_loads(frame: BeamFrame) -> tuple[SectionLoad, ...]:
-    """Return all loads at both ends of every beam that is no rigid link."""
+    """Return all loads at both ends of every beam, and the axial force of every cable."""
     return tuple(
         end_load(beam, end, component)
         for beam in frame.beams
         if np.isfinite(beam.sections[0].rigidity).all()
         for end in (0, 1)
         for component in range(len(COMPONENTS))
+        if beam.sections[0].pretension is None or COMPONENTS[component] == "FKze"
     )
 
 

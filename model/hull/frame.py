@@ -1,4 +1,4 @@
-"""A frame of Timoshenko beams and rigid links by finite elements, clamped at the tower base.
+"""A frame of Timoshenko beams, cables and rigid links, clamped at the tower base.
 
 A field is a displacement of the whole frame. Mode shapes are fields, and so is the influence field
 of a section load: by Betti's theorem, the work of any loads on it is the section load that they
@@ -11,10 +11,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import pairwise
+from typing import Literal
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
-from scipy.linalg import eigh
+from scipy.linalg import block_diag, eigh
 from scipy.sparse import coo_array
 from scipy.sparse.csgraph import connected_components
 
@@ -28,6 +29,7 @@ from model.reuse import cached_property, read_only
 _NODES, _WEIGHTS = np.polynomial.legendre.leggauss(4)  # exact for the mass of cubic shapes
 _ALONG = (_NODES + 1) / 2
 _AT_NODE = 0.002  # of the length of an element; the joints of two input files differ by rounding
+_NO_STIFFNESS = 1e-13  # of the diagonal of the stiffness matrix; the rest is rounding
 # For bending along x and y: the nodal values of `bending_shapes` among the twelve, and the sign of
 # the rotation, which is about y and -x.
 _PLANES = ([0, 4, 6, 10], 1.0), ([1, 3, 7, 9], -1.0)
@@ -35,7 +37,7 @@ _PLANES = ([0, 4, 6, 10], 1.0), ([1, 3, 7, 9], -1.0)
 
 @dataclass(frozen=True, eq=False)
 class Beam:
-    """A straight member or rigid link between two joints.
+    """A straight beam, cable or rigid link between two joints.
 
     Attributes
     ----------
@@ -54,6 +56,28 @@ class Beam:
     axes: NDArray
     sections: tuple[BeamSection, ...]
     ends: tuple[BeamSection, ...] = ()
+
+
+@dataclass(frozen=True, eq=False)
+class Hinge:
+    """A joint at which the beams turn relative to each other, as SubDyn defines it.
+
+    Attributes
+    ----------
+    joint : int
+        Its index.
+    kind : str
+        A pin frees the rotation about the `axis`, and a ball joint all three. In a universal joint
+        the beams share only the rotation about their own z axes.
+    axis : (3,) array
+    stiffness : float
+        Of a spring on each free rotation between every two members [N m/rad].
+    """
+
+    joint: int
+    kind: Literal["universal", "pin", "ball"]
+    axis: NDArray
+    stiffness: float = 0.0
 
 
 def beam_axes(direction: NDArray) -> NDArray:
@@ -82,12 +106,13 @@ class BeamFrame:
     beams: tuple[Beam, ...]
     base: tuple[int, ...]
     damping: tuple[float, ...] = (0.01,)
+    hinges: tuple[Hinge, ...] = ()
 
     __repr__ = brief_repr
 
     @cached_property
     def mesh(self) -> FrameMesh:
-        """The finite elements; ValueError if a member is not connected to the tower base."""
+        """The finite elements; ValueError if a member can move freely against the tower base."""
         return FrameMesh(self)
 
 
@@ -117,6 +142,13 @@ class Fields:
         on_ends = np.zeros((2, *self.nodal.shape[:2], loads.shape[2]))
         np.add.at(on_ends, (at_node, element), shapes.mT @ loads)
         return work(self.inside, on_ends[0]) + work(self.nodal, on_ends[1])
+
+    @property
+    def work_of_pretension(self) -> NDArray:
+        """The work (r,) of the cables, which pull their ends together."""
+        pretension = np.array([section.pretension or 0.0 for section in self.mesh.sections])
+        start, end = self.inside[:, 2], self.inside[:, 8]
+        return pretension @ (start - end)
 
 
 def work(motion: NDArray, loads: NDArray) -> NDArray:
@@ -162,19 +194,27 @@ class FrameMesh:
         self.sections = [section for beam in frame.beams for section in beam.sections]
         self.rigidity = np.array([section.rigidity for section in self.sections])
         self.rigid = np.isinf(self.rigidity[:, 2])
+        self.cable = np.array([section.pretension is not None for section in self.sections])
         axes = [beam.axes for beam in frame.beams for _ in beam.sections]
         self.turn = np.kron(np.eye(2), axes)
         self.chord = np.diff(self.nodes[self.ends], axis=1)[:, 0]
         self.length = np.linalg.norm(self.chord, axis=1)
         self.rigidity[self.rigid] = 1.0  # a rigid link is never strained, so any value serves
-        self.shear = (
-            12 * self.rigidity[:, [4, 3]] / self.rigidity[:, :2] / self.length[:, None] ** 2
-        )
+        against_shear = np.where(self.cable[:, None], np.inf, self.rigidity[:, :2])
+        self.shear = 12 * self.rigidity[:, [4, 3]] / against_shear / self.length[:, None] ** 2
 
         values = self._constrained_motions()
-        self.unit = Fields(self, values, values)
+        springs = np.zeros((values.shape[2],) * 2)
+        for hinge in frame.hinges:
+            values, spring = self._released(values, hinge)
+            springs = block_diag(springs, spring)
         self.end_loads = self._element_stiffness() @ values
-        self.stiffness = work(values, self.end_loads)
+        self.stiffness = work(values, self.end_loads) + springs
+        if frame.hinges or self.cable.any():
+            basis = self._resisted_motions(values)
+            values, self.end_loads = values @ basis, self.end_loads @ basis
+            self.stiffness = basis.T @ self.stiffness @ basis
+        self.unit = Fields(self, values, values)
 
     def _groups(self, links: NDArray) -> NDArray:
         """Label the nodes (n,) that some elements join, counting the tower base as a link."""
@@ -200,6 +240,52 @@ class FrameMesh:
         motion = self.turn[:, None] @ rigid_motion((self.nodes - self.nodes[leader])[self.ends])
         return np.einsum("eng,enij->enigj", follows, motion).reshape(len(self.ends), 12, -1)
 
+    def _released(self, values: NDArray, hinge: Hinge) -> tuple[NDArray, NDArray]:
+        """Append the h rotations of a hinge to the ends (e, 12, d); also return its spring (h, h).
+
+        The first beam turns with the node, and each further one relative to the first.
+        """
+        meeting = self.ends == hinge.joint
+        if hinge.joint in self.frame.base or meeting[self.rigid].any():
+            raise ValueError("a joint that turns lies at the interface or on a rigid link")
+        beams = np.argwhere(meeting & ~self.cable[:, None])
+        if len(beams) < 2:
+            return values, np.zeros((0, 0))
+        first, *others = (np.s_[element, 6 * end + 3 : 6 * end + 6] for element, end in beams)
+        for rotation in others:
+            axes = self.turn[rotation[0], :3, :3]  # those of a ball joint, in the element's axes
+            if hinge.kind == "pin":
+                axes = axes @ hinge.axis[:, None] / np.linalg.norm(hinge.axis)
+            elif hinge.kind == "universal":
+                axes = np.eye(3, 2)
+                values[rotation] = values[first]
+            released = np.zeros((*values.shape[:2], axes.shape[1]))
+            released[rotation] = axes
+            values = np.dstack([values, released])
+        # Springs k between all pairs of n members act as springs n k to their mean rotation.
+        about_mean = np.kron(np.eye(len(others)) - 1 / len(beams), np.eye(axes.shape[1]))
+        return values, meeting.sum() * hinge.stiffness * about_mean
+
+    def _resisted_motions(self, values: NDArray) -> NDArray:
+        """Return a basis (d, k) without the idle rotations, such as that of a strut between balls.
+
+        Raises
+        ------
+        ValueError
+            A motion without stiffness displaces a member.
+        """
+        diagonal = np.abs(self.stiffness.diagonal())
+        scale = np.where(diagonal > 0, diagonal, 1.0) ** -0.5
+        energy, motions = eigh(scale[:, None] * self.stiffness * scale)
+        motions *= scale[:, None]
+        idle = energy < _NO_STIFFNESS
+        if idle.any():
+            ends = np.abs(values @ motions[:, idle]).reshape(len(values), 2, 6, -1)
+            displaced = (ends[:, :, :3] > _AT_NODE * ends.max(axis=(0, 1, 2))).any(axis=(1, 2, 3))
+            if loose := [name for name, element in self.first.items() if displaced[element]]:
+                raise ValueError(f"no stiffness resists a motion of member {', '.join(loose)}")
+        return motions[:, ~idle]
+
     def shapes(self, element: NDArray, xi: NDArray) -> tuple[NDArray, NDArray]:
         """Return motion and strain (..., 6, 12) at fractions xi of elements, per end motion."""
         length = self.length[element][..., None]
@@ -216,6 +302,9 @@ class FrameMesh:
             motion[..., 4 - plane, columns] = sign * signs * rotation
             strain[..., plane, columns] = signs * slip
             strain[..., 4 - plane, columns] = sign * signs * curvature
+        cable = self.cable[element]
+        for shape in (motion, strain):  # a cable stays straight: it moves sideways as it does along
+            shape[cable] = np.kron(shape[cable][:, 2:3, 2::6], np.diag([1, 1, 1, 0, 0, 0]))
         return motion, strain
 
     @property
@@ -243,7 +332,12 @@ class FrameMesh:
         if key not in self._samplings:
             offset = anchors[:, None] - self.nodes[self.ends[:, 0]]
             xi = (np.vecdot(offset, self.chord) / self.length**2).clip(0.0, 1.0)
-            element = np.linalg.norm(offset - xi[..., None] * self.chord, axis=2).argmin(axis=1)
+            # A cable carries only what lies on it, and leaves its ends to any beam there.
+            reach = _AT_NODE * self.length * self.cable
+            beside = np.linalg.norm(offset - xi[..., None] * self.chord, axis=2) > reach
+            xi = np.where(self.cable & beside, xi.round(), xi)
+            distance = np.linalg.norm(offset - xi[..., None] * self.chord, axis=2)
+            element = (distance + reach).argmin(axis=1)
             xi = xi[np.arange(len(points)), element]
             from_axis = rigid_motion(points - self.points(element, xi)) @ self.turn[element].mT
             shapes = from_axis @ self.shapes(element, xi)[0]

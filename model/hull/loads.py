@@ -111,6 +111,7 @@ class HullLoads(Force):
         damping[elastic, elastic] = modes.damping
         stiffness[elastic, elastic] += modes.stiffness
         force[:6] = 0.0
+        force[6:] += self.body.fields.work_of_pretension
         return ConstantMatrices(
             "elastic hull",
             self.dofs,

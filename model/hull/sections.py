@@ -31,6 +31,8 @@ class BeamSection:
         Largest nominal stress of a tube per axial force, and per moment about x and y.
     diameter, wall : float
         Of a tube.
+    pretension : float or None
+        Of a cable; None for a beam or a rigid link.
     """
 
     rigidity: NDArray
@@ -38,6 +40,7 @@ class BeamSection:
     stress: NDArray | None = None
     diameter: float = 0.0
     wall: float = 0.0
+    pretension: float | None = None
 
 
 def general_section(
@@ -95,3 +98,17 @@ def box_section(
 def rigid_section(mass: float) -> BeamSection:
     """Return the section of a rigid link with a mass per length [kg/m]."""
     return BeamSection(np.full(6, np.inf), np.array([mass, 0.0, 0.0, 0.0]))
+
+
+def cable_section(stiffness: float, mass: float, pretension: float) -> BeamSection:
+    """Return a taut cable from E A [N], mass per unstretched length [kg/m] and pretension [N].
+
+    As in SubDyn since OpenFAST 4, the tension gives no lateral stiffness. Alone that would stiffen
+    the frame wrongly, because the softening of the beams that it compresses is neglected too.
+    """
+    stretch = 1 + pretension / stiffness
+    return BeamSection(
+        rigidity=np.array([0.0, 0.0, stiffness * stretch, 0.0, 0.0, 0.0]),
+        inertia=np.array([mass / stretch, 0.0, 0.0, 0.0]),
+        pretension=pretension,
+    )

@@ -37,7 +37,6 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, columns, damping_cell
 from fowtio.results.inputs import input_files, origin
 from model.describe import quantity
-from model.loads.statistics import Statistics
 from model.system.speed_loop import Margins
 
 _MODES = {"surge": "Surge", "pitch": "Pitch", "rotor_speed": "Speed"}
@@ -121,11 +120,12 @@ def _margin_table(trials: dict[str, Trial]) -> Table:
     )
 
 
-def _response_cells(statistics: Statistics | str) -> tuple[float | None, ...]:
+def _response_cells(trial: Trial, case: LoadCase) -> tuple[float | None, ...]:
+    statistics = trial.responses[case]
     if isinstance(statistics, str):
         return (None,) * 5
     return (
-        statistics["TwrBsMyt"].equivalent_range / 1e6,
+        statistics[trial.model.base_moment_channels[0]].equivalent_range / 1e6,
         statistics["RotSpeed"].expected_maximum * 30 / np.pi,
         np.degrees(statistics["BldPitch1"].std),
         statistics["GenPwr"].mean / 1e6,
@@ -139,7 +139,7 @@ def _response_table(tuning: Tuning, trials: dict[str, Trial]) -> Table:
         intensity = turbulence_intensity(case, tuning.model.options)
         conditions = case.name, 100 * intensity, significant_height(case)
         for label, trial in trials.items():
-            rows.append((*conditions, label, *_response_cells(trial.responses[case])))
+            rows.append((*conditions, label, *_response_cells(trial, case)))
     return Table(
         name="responses",
         title="Responses",

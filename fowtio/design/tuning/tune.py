@@ -258,7 +258,8 @@ class _Evaluator:
                 text = f"the rotor finds no steady state at {point.wind_speed:g} m/s"
                 raise ModelError(f"{text}; choose a lower omega or zeta")
             margins.append(loop.margins(controller, drag))
-        moments = [load.statistics["TwrBsMyt"].equivalent_range for load in results]
+        fore_aft = model.base_moment_channels[0]
+        moments = [load.statistics[fore_aft].equivalent_range for load in results]
         all_solved = len(results) == len(outcomes)
         damage = np.mean(np.power(moments, STEEL_EXPONENT)) if all_solved else np.inf
         return Trial(
@@ -424,6 +425,11 @@ def tune(
     for name, value in {"omega": omega, "zeta": zeta, "corner": corner, "wind": lowest}.items():
         if value is not None and not 0 < value < np.inf:
             raise ModelError(f"{name} is {value:g}; expected a positive number")
+    if not model.base_moment_channels:
+        raise ModelError(
+            "the tuning needs the moment at the base of the tower, which is in SubDyn; give an "
+            "upright tower of beams with HullModes above 0, or move the tower to ElastoDyn"
+        )
     generic = _generic_tuning(model, cut_out)
     search = search and omega is None
     gives_gains = search or omega is not None

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import replace
+from itertools import takewhile
 from pathlib import Path
-from typing import NamedTuple, TypeVar
+from typing import Literal, NamedTuple, TypeVar
 
 import numpy as np
 
@@ -13,7 +14,8 @@ from fowtio.errors import FormatError
 from fowtio.formats.deck.layouts import with_distinct_names
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, InputTable, gives, read_input
-from fowtio.formats.text import number
+from fowtio.formats.recording import name_values
+from fowtio.formats.text import is_number, number
 from model.conventions import rotation
 from model.dynamics.rigid_body import RigidBody, joined
 from model.hull.elastic import (
@@ -25,16 +27,24 @@ from model.hull.elastic import (
     SectionLoad,
     end_loads,
 )
-from model.hull.frame import Beam, BeamFrame, beam_axes
+from model.hull.frame import Beam, BeamFrame, Hinge, beam_axes
 from model.hull.sections import (
     BeamSection,
     box_section,
+    cable_section,
     general_section,
     rigid_section,
     tube_section,
 )
 
-_MEMBERS = "MemberID MJointID1 MJointID2 MPropSetID1 MPropSetID2 MType? MSpin=COSMID?"
+# SubDyn ignores the headings of its tables. Older versions lack the last of these columns.
+_JOINTS = "JointID JointXss JointYss JointZss JointType JointDirX JointDirY JointDirZ JointStiff"
+_MEMBERS = "MemberID MJointID1 MJointID2 MPropSetID1 MPropSetID2"
+_MASSES = "CMJointID JMass JMXX JMYY JMZZ JMXY JMXZ JMYZ MCGX MCGY MCGZ"
+_COSINES = "COSMID COSM11 COSM12 COSM13 COSM21 COSM22 COSM23 COSM31 COSM32 COSM33"
+_LOCKED = "ItfTDXss ItfTDYss ItfTDZss ItfRDXss ItfRDYss ItfRDZss"
+_CANTILEVER = 1
+_HINGES: dict[int, Literal["universal", "pin", "ball"]] = {2: "universal", 3: "pin", 4: "ball"}
 _Row = TypeVar("_Row")
 _MOST_MODES = 30  # higher modes respond statically, which the section loads include anyway
 _NO_SHEAR = 1e6  # factor on the shear stiffness that makes an Euler-Bernoulli beam
@@ -48,7 +58,7 @@ class SubDyn(NamedTuple):
     body : RigidBody
         Beams, cables, rigid links and concentrated masses, as in SubDyn's summary file (M_G).
     hull : ElasticHull
-        Its frame has neither cables nor springs. It has no modes if SubDyn has none.
+        Its frame has no springs. It has no modes if SubDyn has none.
     """
 
     body: RigidBody
@@ -67,17 +77,21 @@ def read_subdyn(path: str | Path) -> SubDyn:
     if deck.integer("NReact", 0) > 0:
         hint = "fowtio models floating turbines"
         raise deck.error("NReact", "NReact 0", hint=hint)
-    position = _rows(deck.table("NJoints"), "JointID", [f"Joint{c}ss" for c in "XYZ"])
+    joint_table = _table(deck, "NJoints", _JOINTS)
+    position = _rows(joint_table, "JointID", [f"Joint{c}ss" for c in "XYZ"])
     joints = np.reshape(list(position.values()), (-1, 3))
     index = {joint: k for k, joint in enumerate(position)}
     members = list(_members(deck, joints, index))
     masses = tuple(_joint_masses(deck, position))
     nothing = RigidBody(mass=0.0, centre=np.zeros(3), inertia=np.zeros((3, 3)))
     of_members = (body for kind, beam in members for body in _element_bodies(kind, beam, joints))
-    interface = deck.table("NInterf")
+    interface = _table(deck, "NInterf", f"IJointID TPID {_LOCKED}")
+    if not _has(interface, "ItfRDZss"):  # before OpenFAST 5
+        interface = _table(deck, "NInterf", f"IJointID {_LOCKED}")
     frame = BeamFrame(
         joints=joints,
-        beams=tuple(beam for kind, beam in members if kind != _CABLE),
+        beams=tuple(beam for _, beam in members),
+        hinges=tuple(_hinges(joint_table)),
         base=tuple(
             _look_up(index, joint, "JointID", deck, line)
             for joint, line in zip(
@@ -90,6 +104,23 @@ def read_subdyn(path: str | Path) -> SubDyn:
         frame=frame, masses=masses, modes=_mode_count(deck), outputs=_outputs(deck, frame)
     )
     return SubDyn(joined([nothing, *of_members, *(mass.body for mass in masses)]), hull)
+
+
+def _hinges(joints: InputTable) -> Iterator[Hinge]:
+    """Yield the joints that turn."""
+    if not _has(joints, "JointType"):
+        return
+    for k, kind in enumerate(joints.integers("JointType")):
+        if kind == _CANTILEVER:
+            continue
+        if kind not in _HINGES:
+            raise joints.error(k, "JointType 1, 2, 3 or 4", str(kind))
+        *axis, stiffness = (joints.row(k).numbers(name)[0] for name in _JOINTS.split()[-4:])
+        if _HINGES[kind] == "pin" and not any(axis):
+            raise joints.error(k, "the axis of the pin in JointDirX to JointDirZ", "0 0 0")
+        if stiffness < 0:
+            raise joints.error(k, "JointStiff of 0 or more", f"{stiffness:g}")
+        yield Hinge(k, _HINGES[kind], np.array(axis), stiffness)
 
 
 def _mode_count(deck: InputFile) -> int:
@@ -114,7 +145,9 @@ def _outputs(deck: InputFile, frame: BeamFrame) -> tuple[SectionLoad, ...]:
     loads = {load.name: load for load in ends if deck.flag("OutAll", False)}
     if not deck.integer("NMOutputs", 0):
         return tuple(loads.values())
-    table, divisions = deck.table("NMOutputs"), max(deck.integer("NDiv", 1), 1)
+    table = _table(deck, "NMOutputs", "MemberID NOutCnt NodeCnt")
+    divisions = max(deck.integer("NDiv", 1), 1)
+    elements = {beam.name: len(beam.sections) for beam in frame.beams}
     components = [name.lower() for name in COMPONENTS]
     for match in MEMBER_CHANNEL.finditer("\n".join(deck.lines[table.numbers_of_lines[-1] :])):
         member, node, component = int(match[1]), int(match[3]), components.index(match[4].lower())
@@ -123,18 +156,14 @@ def _outputs(deck: InputFile, frame: BeamFrame) -> tuple[SectionLoad, ...]:
         if (
             match[2] in "Nn"
             and 0 < node < len(row) - 1
-            and any(load.beam == row[0] for load in ends)
+            and any((load.beam, load.component) == (row[0], component) for load in ends)
         ):
             if not (row[1 + node].isdigit() and 0 < int(row[1 + node]) <= divisions + 1):
                 raise table.error(member - 1, "NodeCnt from 1 to NDiv + 1", row[1 + node])
             name = f"M{member}N{node}{COMPONENTS[component]}"
-            loads[name] = SectionLoad(name, row[0], (int(row[1 + node]) - 1) / divisions, component)
+            along = min((int(row[1 + node]) - 1) / elements[row[0]], 1.0)  # a cable is not divided
+            loads[name] = SectionLoad(name, row[0], along, component)
     return tuple(loads.values())
-
-
-def _cable(mass_per_length: float, stiffness: float, tension: float) -> BeamSection:
-    """Return the mass of a pretensioned cable, which is given per unstretched length."""
-    return rigid_section(mass_per_length / (1 + tension / (stiffness or np.inf)))
 
 
 class _Section(NamedTuple):
@@ -143,6 +172,7 @@ class _Section(NamedTuple):
     counts: str  # names of its number of rows in different versions
     columns: str
     section: Callable[..., BeamSection]  # of the columns
+    further: str = ""  # columns that the section does not need
 
 
 _MATERIAL = "YoungE ShearG MatDens"
@@ -150,7 +180,7 @@ _CABLE, _LINK, _SPRING = "2", "3", "5"
 _SECTIONS = {
     "1": _Section("NPropSetsCyl NPropSetsBC NPropSets", f"{_MATERIAL} XsecD XsecT", tube_section),
     "1r": _Section("NPropSetsRec NPropSetsBR", f"{_MATERIAL} XsecSa XsecSb XsecT", box_section),
-    _CABLE: _Section("NCablePropSets", "MatDens EA T0", _cable),
+    _CABLE: _Section("NCablePropSets", "EA MatDens T0", cable_section, "CtrlChannel"),
     _LINK: _Section("NRigidPropSets", "MatDens", rigid_section),
     "4": _Section(
         "NXPropSets",
@@ -164,11 +194,15 @@ def _members(
     deck: InputFile, joints: np.ndarray, index: dict[int, int]
 ) -> Iterator[tuple[str, Beam]]:
     """Yield all members but springs with their MType. An element has the section of its middle."""
-    members = deck.table("NMembers", columns=_MEMBERS)
-    kinds = members.column("MType") if _has(members, "MType") else ["1"] * len(members)
+    members = _table(deck, "NMembers", f"{_MEMBERS} MType MSpin/COSMID")
+    kinds = ["1"] * len(members)
+    if deck.has("NCablePropSets") or _has(members, "MSpin/COSMID"):
+        kinds = members.column("MType")
+    else:  # member types came with the cables
+        members = _table(deck, "NMembers", f"{_MEMBERS} COSMID")
     kinds = [kind.lower().rstrip("c") for kind in kinds]
-    tables = {kind: _property_sets(deck, _SECTIONS[kind]) for kind in _SECTIONS if kind in kinds}
-    numbers = np.transpose([members.integers(name) for name in _MEMBERS.split()[1:5]])
+    tables = {kind: _property_sets(deck, _SECTIONS[kind], kind in kinds) for kind in _SECTIONS}
+    numbers = np.transpose([members.integers(name) for name in _MEMBERS.split()[1:]])
     labels = _labels(members, "MemberID")
     divisions = max(deck.integer("NDiv", 1), 1)
     shear = np.repeat([_NO_SHEAR if deck.integer("FEMMod", 3) == 1 else 1.0, 1.0], [2, 4])
@@ -183,18 +217,21 @@ def _members(
             raise FormatError(deck.path, line, "a member between two positions", "zero length")
         axes = beam_axes(chord).T
         if kind in ("1r", "4"):
-            axes = _section_axes(deck, members, k, axes)
+            axes = _section_axes(deck, members.row(k), axes)
         count = 1 if kind in (_CABLE, _LINK) else divisions
         sections = []
         for properties in (first, *np.linspace(first, last, 2 * count + 1)[1::2], last):
             with np.errstate(all="ignore"):
                 section = _SECTIONS[kind].section(*properties)
             too_thick = kind in ("1", "1r") and 2 * properties[-1] > properties[3:-1].min()
-            if too_thick or not ((section.rigidity > 0).all() and (section.inertia >= 0).all()):
+            rigidity = section.rigidity[2] if kind == _CABLE else section.rigidity
+            if too_thick or not ((rigidity > 0).all() and (section.inertia >= 0).all()):
                 found = " ".join(f"{value:g}" for value in properties)
                 expected = f"a positive stiffness and a wall that fits ({_SECTIONS[kind].columns})"
                 raise FormatError(deck.path, line, expected, found)
-            sections.append(replace(section, rigidity=section.rigidity * shear))
+            if kind != _CABLE:
+                section = replace(section, rigidity=section.rigidity * shear)
+            sections.append(section)
         yield (
             kind,
             Beam(
@@ -221,8 +258,24 @@ def _element_bodies(kind: str, beam: Beam, joints: np.ndarray) -> Iterator[Rigid
         yield RigidBody(mass=mass, centre=centre, inertia=inertia)
 
 
+def _table(deck: InputFile, count: str, columns: str) -> InputTable:
+    """Return the table below a count, with its columns named by their position."""
+    if not deck.integer(count):
+        return InputTable(deck.path, columns.split(), [], [])
+    table = replace(deck.table(count), columns=columns.split())
+    for line in table.numbers_of_lines:
+        name_values(deck.path, line, table.columns)
+    return table
+
+
 def _has(table: InputTable, column: str) -> bool:
-    return column.lower() in [name.lower() for name in table.columns]
+    """Return whether the values of any row reach a column; a remark may follow them."""
+    widths = (len(list(takewhile(_is_value, row))) for row in table.rows)
+    return max(widths, default=0) > table.columns.index(column)
+
+
+def _is_value(cell: str) -> bool:
+    return is_number(cell) or cell.lower() in ("1c", "1r")
 
 
 def _rows(table: InputTable, key: str, columns: list[str]) -> dict[int, np.ndarray]:
@@ -245,27 +298,29 @@ def _look_up(rows: dict[int, _Row], label: int, key: str, deck: InputFile, line:
     return rows[label]
 
 
-def _property_sets(deck: InputFile, section: _Section) -> dict[int, np.ndarray]:
+def _property_sets(deck: InputFile, section: _Section, used: bool) -> dict[int, np.ndarray]:
+    """Return the properties by PropSetID. A table that is not used only gets its column names."""
     count = next((name for name in section.counts.split() if deck.has(name)), "")
     if not count:
         return {}
-    table, columns = deck.table(count), section.columns
-    if not _has(table, "XsecJt"):  # before OpenFAST 4.1, the polar moment gave the torsion
+    columns = section.columns
+    table = _table(deck, count, f"PropSetID {columns} {section.further}")
+    if "XsecJt" in columns and not _has(table, "XsecJt"):
+        # Before OpenFAST 4.1, the polar moment gave the torsion.
         columns = columns.replace("XsecJt", "XsecJ0")
-    return _rows(table, "PropSetID", columns.split())
+    return _rows(table, "PropSetID", columns.split()) if used else {}
 
 
-def _section_axes(deck: InputFile, members: InputTable, k: int, axes: np.ndarray) -> np.ndarray:
-    """Rotate the axes of member k by MSpin. Before OpenFAST 4.1, the column is a COSMID."""
-    if len(members.rows[k]) < 7 or len(members.columns) < 7:
+def _section_axes(deck: InputFile, row: InputTable, axes: np.ndarray) -> np.ndarray:
+    """Rotate the axes of a member by MSpin. Before OpenFAST 4.1, the column is a COSMID."""
+    if not _has(row, "MSpin/COSMID"):
         return axes
-    row = members.row(k)
-    (value,) = row.numbers(members.columns[6])
+    (value,) = row.numbers("MSpin/COSMID")
     if any(deck.has(name) for name in _SECTIONS["1r"].counts.split()):
         return axes @ rotation([0.0, 0.0, np.radians(value)])
     if value <= 0:
         return axes
-    cosines = _rows(deck.table("NCOSMs"), "COSMID", [f"COSM{i}{j}" for i in "123" for j in "123"])
+    cosines = _rows(_table(deck, "NCOSMs", _COSINES), "COSMID", _COSINES.split()[1:])
     return _look_up(cosines, int(value), "COSMID", deck, row.numbers_of_lines[0]).reshape(3, 3).T
 
 
@@ -273,9 +328,10 @@ def _joint_masses(deck: InputFile, position: dict[int, np.ndarray]) -> Iterator[
     """Yield the concentrated masses. The inertia is about their centre, MCG from the joint."""
     if deck.integer("NCmass", 0) == 0:
         return
-    table = deck.table("NCmass")
-    names = ("JMass", "JMXX", "JMYY", "JMZZ", "JMXY", "JMXZ", "JMYZ", "MCGX", "MCGY", "MCGZ")
-    columns = [table.numbers(n) if _has(table, n) else np.zeros(len(table)) for n in names]
+    table = _table(deck, "NCmass", _MASSES)
+    names = _MASSES.split()[1:]
+    columns = [table.numbers(name) for name in (names if _has(table, "JMXY") else names[:4])]
+    columns += [np.zeros(len(table))] * (len(names) - len(columns))
     rows = zip(table.numbers_of_lines, table.integers("CMJointID"), *columns, strict=True)
     for line, joint, mass, xx, yy, zz, xy, xz, yz, *offset in rows:
         inertia = np.array([[xx, xy, xz], [xy, yy, yz], [xz, yz, zz]])

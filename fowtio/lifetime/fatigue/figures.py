@@ -24,7 +24,7 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import ROTOR_LOADS, panel_label, tension_channels
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.of_model import model_scene
-from model.loads.resultants import BASE_MOMENT
+from fowtio.results.tables import tower_moments
 
 
 def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
@@ -34,10 +34,10 @@ def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
         yield hindcast_drawing(study.hindcast)
     elif np.any(study.design.equivalent):
         yield _damage_by_wind(study)
-    if study.has_verdict:
+    if study.has_tower_damage:
         yield _damage_around(study)
-        if study.lines:
-            yield _damage_along(study.lines)
+    if study.has_verdict and study.lines:
+        yield _damage_along(study.lines)
     if study.moorings is not None:
         yield watch_circle(study.moorings)
 
@@ -71,7 +71,8 @@ def _damage_along(lines: Sequence[LineFatigue]) -> Drawing:
 def _damage_by_wind(study: LifetimeLoads) -> Drawing:
     """Contribution of each wind speed to the damage of the turbine and of the most loaded line."""
     design = study.design
-    shown = [k for k, name in enumerate(design.channels) if name in (BASE_MOMENT, *ROTOR_LOADS)]
+    main = (*tower_moments(study.loads.model), *ROTOR_LOADS)
+    shown = [k for k, name in enumerate(design.channels) if name in main]
     if lines := tension_channels(design.channels):
         shown.append(lines[design.equivalent[lines].argmax()])
     speeds = [case.wind_speed for case in study.loads.cases]

@@ -17,11 +17,15 @@ MAX_SHOWN_LIFE = 1e6  # years
 
 @dataclass(frozen=True, eq=False)
 class MemberFatigue:
-    """The checks of all ends of tubes, and the damage around the one with the shortest life."""
+    """The checks of all ends of tubes, and the damage around the one with the shortest life.
+
+    `tower` is the weakest of those that belong to the tower, with its damage; usually None.
+    """
 
     checks: list[MemberCheck]
     weakest: MemberCheck
     damage: Damage
+    tower: tuple[MemberCheck, Damage] | None
 
 
 def fatigue_life(damage: Damage, factor: float) -> float:
@@ -78,4 +82,9 @@ def member_fatigue(
         checks.append(check)
         damages.append(damage)
     weakest = int(np.argmax([damage.total.max() for damage in damages]))
-    return MemberFatigue(checks, checks[weakest], damages[weakest])
+    in_tower = {beam.name for beam in hull.tower}
+    of_tower = (
+        pair for pair in zip(checks, damages, strict=True) if pair[0].end.beam.name in in_tower
+    )
+    tower = max(of_tower, key=lambda pair: pair[1].total.max(), default=None)
+    return MemberFatigue(checks, checks[weakest], damages[weakest], tower)

@@ -24,8 +24,7 @@ from fowtio.report.quantities import ROTOR_LOADS
 from fowtio.report.table import Table
 from fowtio.results.inputs import input_files
 from fowtio.results.report.members import member_table, mode_drawing, utilisation_drawing
-from fowtio.results.tables import assumptions, settings_table
-from model.loads.resultants import BASE_MOMENT
+from fowtio.results.tables import assumptions, settings_table, tower_moments
 
 _SUMMARY = (("Design loads", "Main loads"), ("Simulated extremes", "Without safety factors"))
 _LIMITS = (
@@ -72,7 +71,7 @@ def fatigue_document(study: FatigueStudy) -> Document:
         summary=[
             f"{study.verdict.title} {study.verdict.reason}",
             verdict_table(study.criteria.values(), lambda governing: governing.name),
-            *(_main_rows(sheets[name], title) for name, title in _SUMMARY if name in sheets),
+            *(_main_rows(study, sheets[name], title) for name, title in _SUMMARY if name in sheets),
         ],
         details=[
             *(
@@ -91,8 +90,9 @@ def fatigue_document(study: FatigueStudy) -> Document:
     )
 
 
-def _main_rows(table: Table, title: str) -> Table:
-    rows = tuple(row for row in table.rows if row[0] in (BASE_MOMENT, *ROTOR_LOADS))
+def _main_rows(study: FatigueStudy, table: Table, title: str) -> Table:
+    main = (*tower_moments(study.loads.model), *ROTOR_LOADS)
+    rows = tuple(row for row in table.rows if row[0] in main)
     return replace(table, title=title, rows=rows, note="")
 
 
@@ -239,7 +239,7 @@ def _tower(study: FatigueStudy) -> dict:
     }
     return {
         "angle": study.angles,
-        **(results if study.has_verdict else dict.fromkeys(results)),
+        **(results if study.has_tower_damage else dict.fromkeys(results)),
         "slope": tower.power,
         "cycles": tower.cycles,
         "diameter": study.section.diameter,

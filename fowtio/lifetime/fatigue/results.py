@@ -222,6 +222,11 @@ class LifetimeLoads:
         """Whether the damage is that of a lifetime, so that fatigue lives are reported."""
         return bool(self.tower.total.any()) and not self.objections
 
+    @property
+    def has_tower_damage(self) -> bool:
+        """Whether `tower` is the lifetime damage at the real base; see `Model.tower_in_subdyn`."""
+        return self.has_verdict and not self.loads.model.tower_in_subdyn
+
     @cached_property
     def members(self) -> MemberFatigue | None:
         """Strength and fatigue of the tubes of an elastic hull; None without any."""
@@ -256,6 +261,8 @@ class LifetimeLoads:
     def missing_resonance(self) -> str:
         """Why the resonance of the tower does no damage in this model; empty if it does."""
         modes, settings = self.operating_point.modes, self.loads.settings
+        if (hull := self.loads.model.hull) and hull.tower:  # it bends in the modes of the hull
+            return ""
         if "tower_fa1" not in self.loads.model.tower_modes:
             return "The tower is rigid"
         hertz = dict(zip(modes.names, modes.frequency / (2 * np.pi), strict=True))

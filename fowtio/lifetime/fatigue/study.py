@@ -186,7 +186,7 @@ def fatigue_study(
     log.info("damage")
     section, curve, factor, angles, tower = tower_fatigue(loads, settings)
     notes = merged_notes(loads.alerts)
-    if settings.section is None:
+    if settings.section is None and not model.tower_in_subdyn:
         notes = (*notes, _section_note(section))
     life = loads.take(lambda case: case.design_case in (FATIGUE, FATIGUE_PARKED))
     severe = loads.take(lambda case: case.design_case == "1.6")
@@ -230,6 +230,8 @@ def _with_section(settings: FatigueSettings, model: Model) -> FatigueSettings:
 
 def _with_air_gap_at_tower(model: Model) -> Model:
     """Return the model with the relative wave elevation below its tower base as a channel."""
+    if model.tower_in_subdyn:  # the height of the deck is unknown
+        return model
     x, y, _ = model.reference_point.tolist()
     extras = replace(model.options.extras, air_gap_points=((x, y, model.tower.base_height),))
     return replace(model, options=replace(model.options, extras=extras))

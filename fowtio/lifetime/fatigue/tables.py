@@ -152,7 +152,7 @@ def case_table(study: LifetimeLoads) -> Table:
         "DEL [MN m:.2f]": found.equivalent[:, k] * MEGA,
         "Expected extreme [MN m:.2f]": found.largest[:, k] * MEGA,
     }
-    if study.has_verdict:
+    if study.has_tower_damage:
         cells["Damage [:.3e]"] = study.tower.by_case[:, study.worst]
     note = f"Tower-base moment. {WORST_DIRECTION} {del_note(loads.settings)}"
     if any(case.more_seas for case in cases):

@@ -16,11 +16,13 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, table_of
+from fowtio.results.report.members import MemberCheck
 from model.loads.lifetime import Damage
 from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET
 
 NO_LIMIT = "no limit"
 ASSUMED = "strength assumed"
+IN_SUBDYN = "tower in SubDyn"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -83,7 +85,10 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
         yield Criterion(name="Line tension", doubt=doubt)
     valid = severe.take(lambda case: not has_errors(severe.alerts, case.name))
     yield _motion("Offset", OFFSET, limits.offset_limit, valid, doubt)
-    yield _motion("Heel", HEEL, limits.heel_limit, valid, doubt)
+    heel = _motion("Heel", HEEL, limits.heel_limit, valid, doubt)
+    if study.loads.model.tower_in_subdyn:
+        heel = replace(heel, where=f"of the tower at {study.loads.model.tower.base_height:g} m")
+    yield heel
     acceleration = limits.acceleration_limit
     yield _motion("Nacelle acceleration", NACELLE_ACCELERATION, acceleration, valid, doubt)
     yield _air_gap(limits.air_gap_limit, valid, doubt)
@@ -176,7 +181,12 @@ def _life(name: str, study: LifetimeLoads, damage: Damage, factor: float) -> Cri
 
 
 def _tower_fatigue(study: LifetimeLoads) -> Criterion:
-    row = _life("Tower fatigue life", study, study.tower, study.settings.design_factor)
+    name = "Tower fatigue life"
+    if study.loads.model.tower_in_subdyn and study.has_verdict:
+        if study.members and study.members.tower:
+            return _tube_life(name, study, *study.members.tower)
+        return Criterion(name=name, doubt=IN_SUBDYN)
+    row = _life(name, study, study.tower, study.settings.design_factor)
     if not row.doubt and study.missing_resonance:
         return replace(row, doubt="no tower resonance")
     return row
@@ -199,12 +209,17 @@ def _line_fatigue(study: LifetimeLoads) -> Criterion:
     return replace(row, where=f"line {worst.line.name}", doubt=doubt)
 
 
-def _members(study: LifetimeLoads, members: MemberFatigue, doubt: str) -> Iterator[Criterion]:
-    """Yield the tubular members with the shortest life and with the largest stress."""
-    row = _life("Member fatigue life", study, members.damage, study.settings.design_factor)
+def _tube_life(name: str, study: LifetimeLoads, check: MemberCheck, damage: Damage) -> Criterion:
+    """Compare the life at the end of a tubular member with the design life."""
+    row = _life(name, study, damage, study.settings.design_factor)
     if not row.doubt and study.settings.member_concentration is None:
         row = replace(row, doubt="no stress concentration")
-    yield replace(row, where=members.weakest.end.name if row.value else "")
+    return replace(row, where=check.end.name if row.value else "")
+
+
+def _members(study: LifetimeLoads, members: MemberFatigue, doubt: str) -> Iterator[Criterion]:
+    """Yield the tubular members with the shortest life and with the largest stress."""
+    yield _tube_life("Member fatigue life", study, members.weakest, members.damage)
     worst, strength = max(members.checks, key=lambda c: c.stress), study.settings.member_strength
     row = Criterion(
         name="Member stress", unit="Pa", limit=strength, where=worst.end.name, doubt=doubt

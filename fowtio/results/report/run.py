@@ -252,7 +252,9 @@ def _cards(assembly: OperatingPoints, loads: Sequence[LoadCaseResult]) -> list[C
         out.append(Card(label="Tower, natural frequency", value=frequency, note=where))
     channels = loads[0].all_statistics
     units = dict(zip(channels.names, channels.units, strict=True))
-    shown = {"offset": [OFFSET], "heel": [HEEL], "tower-base moment": [BASE_MOMENT]}
+    shown = {"offset": [OFFSET], "heel": [HEEL]}
+    if not loads[0].model.tower_in_subdyn:
+        shown["tower-base moment"] = [BASE_MOMENT]
     shown["tension"] = tension_names(units)
     for label, names in shown.items():
         extremes = [(i.largest[n], n, i.case.name) for i in loads for n in names if n in units]

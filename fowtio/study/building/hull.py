@@ -16,7 +16,9 @@ from fowtio.study.hull.file import read_hull
 from fowtio.study.study_file import Study
 from model.dynamics.rigid_body import RigidBody, joined
 from model.hull.elastic import ElasticHull, end_loads
+from model.hull.tower import base_moments, tower_beams
 from model.sizing.frame import hull_with_frame
+from model.turbine.structure.tower import Tower
 from model.turbine.structure.turbine import TurbineStructure
 
 _SAME_CENTRE = 0.02  # of the size of the frame
@@ -50,7 +52,7 @@ def study_hull(
         nodes = hull.frame.mesh.nodes
     except ValueError as error:
         text = f"The hull is rigid, because its frame cannot be solved: {error}."
-        remedy = "Replace springs and cables by beams or rigid links, or set HullModes to 0."
+        remedy = "Replace springs by beams, give free joints a JointStiff, or set HullModes to 0."
         return None, [Alert(severity=WARNING, code="rigid_hull", message=text, remedy=remedy)]
 
     if deck and deck.hull and not study.hydro:
@@ -66,9 +68,28 @@ def study_hull(
     loads = [load for load in end_loads(hull.frame) if load.beam in wanted]
     if unknown := wanted - {load.beam for load in loads}:
         text = f"MemberLoads: {', '.join(sorted(unknown))} is no beam of the hull"
-        raise _error(study, f"{text}; rigid links, cables and springs have no section loads")
+        raise _error(study, f"{text}; rigid links and springs have no section loads")
+    in_subdyn = deck and deck.hull and structure.tower.is_upper_part
+    if in_subdyn and (beams := tower_beams(hull.frame, structure.tower.highest_deck)):
+        hull = replace(hull, tower=beams)
+        loads += base_moments(beams[-1])
     hull = replace(hull, modes=count, outputs=tuple(dict.fromkeys((*hull.outputs, *loads))))
     return hull, [*_distribution_notes(hull, deck), *_other_masses(hull, structure.platform)]
+
+
+def tower_alerts(deck: Deck | None, hull: ElasticHull | None, tower: Tower) -> Iterator[Alert]:
+    """Yield a warning if the channels of the tower base and the platform lie up in the tower."""
+    if not (deck and deck.hull and tower.is_upper_part):
+        return
+    text = (
+        f"The tower is in SubDyn up to {tower.base_height:g} m. As in OpenFAST, the tower-base"
+        " loads (TwrBs), the platform motions and the heel are those at that height."
+    )
+    remedy = "Judge the tower by the section loads of its members; see HullModes and MemberLoads."
+    if hull and hull.tower:
+        fore_aft, side_side = base_moments(hull.tower[-1])
+        remedy = f"For the real base, use {fore_aft.name} (fore-aft) and {side_side.name}."
+    yield Alert(severity=WARNING, code="tower_in_subdyn", message=text, remedy=remedy)
 
 
 def _other_masses(hull: ElasticHull, platform: RigidBody) -> Iterator[Alert]:

@@ -24,7 +24,7 @@ from fowtio.formats.deck.qtf import (
 from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
 from fowtio.study.building.coefficients import coefficient_problems, damping_fields, with_drag
-from fowtio.study.building.hull import study_hull
+from fowtio.study.building.hull import study_hull, tower_alerts
 from fowtio.study.building.parts import (
     given,
     missing_inputs,
@@ -141,6 +141,7 @@ def _read(study: Study) -> Model:
     members = study_members(study, deck)
     values["drag"] = drag_members(members, (deck or hydro).density)
     values["hull"], hull_notes = study_hull(study, deck, turbine.structure)
+    hull_notes += tower_alerts(deck, values["hull"], turbine.structure.tower)
     try:
         model = _floater(study, turbine, values | {"hydro": hydro, "mooring": mooring})
     except CheckError as error:

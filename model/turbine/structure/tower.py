@@ -80,6 +80,16 @@ class Tower:
         """Flexible length [m]."""
         return self.top_height - self.base_height
 
+    @property
+    def highest_deck(self) -> float:
+        """The height [m] above which a structure is taken to be tower, and not floater."""
+        return 0.3 * self.top_height  # the reference floaters reach about 0.1
+
+    @property
+    def is_upper_part(self) -> bool:
+        """Whether it begins far above the deck of any floater."""
+        return self.base_height > self.highest_deck
+
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class TowerModes:

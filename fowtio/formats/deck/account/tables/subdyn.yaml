@@ -18,10 +18,13 @@ rows:
 - no_effect: TPID Itf{T,R}D{X,Y,Z}ss
   text: All interface joints move with the tower base.
 - not_modelled: MType
-  when: Nmodes != 0 and (x == 2 or x == 5)
+  when: Nmodes != 0 and x == 5
   also: true
-  text: Cables and springs have no stiffness in the elastic hull.
-- not_modelled: CtrlChannel NSpringPropSets
+  text: Springs have no stiffness in the elastic hull.
+- not_modelled: CtrlChannel
+  neutral: 0
+  text: The controller does not change the length of the cable.
+- not_modelled: NSpringPropSets
   of: MType
 - not_modelled: PropSetID k11 *
   table: k11
@@ -29,20 +32,18 @@ rows:
 - not_modelled: GuyanDampMod
   neutral: 0
   text: This damping of the platform motions is missing.
-- not_modelled: JointType
-  neutral: 1
-  text: The joint is rigid, so the relative motion of its members is missing.
 - not_modelled: NReact
   neutral: 0
   text: A substructure that is fixed to the seabed is refused.
 - not_modelled: RayleighDamp GuyanDampSize
   of: GuyanDampMod
-- not_modelled: JointDir{X,Y,Z} JointStiff
-  of: JointType
+- used: JointDir{X,Y,Z} JointStiff
+  optional: true
+  text: It acts at a joint that turns.
 - not_modelled: RJointID Rct{T,R}D{X,Y,Z}ss SSIfile
   of: NReact
 - used: FEMMod CBMod Nmodes JDampings NInterf IJointID MemberID NDiv
-    NJoints JointID Joint{X,Y,Z}ss NMembers MJointID{1,2} MPropSetID{1,2} MType NCmass CMJointID JMass
+    NJoints JointID JointType Joint{X,Y,Z}ss NMembers MJointID{1,2} MPropSetID{1,2} MType NCmass CMJointID JMass
     JM{XX,YY,ZZ,XY,XZ,YZ} MCG{X,Y,Z}
 - used: NPropSets{,Cyl,Rec,BC,BR} N{X,Cable,Rigid}PropSets PropSetID YoungE ShearG MatDens
     Xsec{D,T,Sa,Sb,A,Asx,Asy} XsecJ{xx,yy,0,t} EA T0 MSpin COSMID MSpin/COSMID NCOSMs COSM{1,2,3}{1,2,3}
