@@ -261,6 +261,11 @@ class Model:
             object.__setattr__(self, "hydro", hydro)
         read_only(self)  # all results of this model share its arrays
 
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        """Protect a deep copy too, whose derived values would not follow a change in place."""
+        vars(self).update(state)
+        read_only(self)
+
     def _problems(self) -> Iterator[str]:
         """Yield what is missing, not a number or without effect."""
         if self.hydro.hydrostatic_stiffness is None:

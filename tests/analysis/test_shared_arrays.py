@@ -1,5 +1,6 @@
 """No array that two analyses share can be changed in place."""
 
+import copy
 import functools
 import inspect
 from contextlib import suppress
@@ -101,3 +102,7 @@ def test_the_arrays_of_a_users_class_stay_writable():
 
     (force,) = read_only([Force(np.zeros(3))])
     assert force.history.flags.writeable
+
+
+def test_a_deep_copy_of_a_model_is_protected(oc4):
+    assert not copy.deepcopy(oc4.model).hydro.added_mass.flags.writeable

@@ -7,7 +7,13 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.formats.openfast.discon import parameters_of_lines, read_discon, with_gains
+from fowtio.design.tuning.load_cases import cases_to_cut_out
+from fowtio.formats.openfast.discon import (
+    has_floating_feedback,
+    parameters_of_lines,
+    read_discon,
+    with_gains,
+)
 from validation.scripts import controller_tuning
 from validation.tools.third_party import SHARED
 
@@ -59,24 +65,27 @@ def test_a_gain_in_python_is_the_same_gain_in_the_file(model, oc4_folder, tmp_pa
     assert {line.split(b"!")[1].split()[0] for line in changed} == {b"PC_GS_KI", b"Fl_Mode"}
 
 
-@pytest.mark.parametrize("notch", [0, 1, 2, 3])
+@pytest.mark.parametrize("notch", [0, 1, 2])
 @pytest.mark.parametrize(("high_pass", "mode"), [("", 1), ("0.01042 ! F_FlHighPassFreq\n", 2)])
 def test_the_feedback_is_switched_on_as_early_versions_require(
     oc4_folder, tmp_path, notch, high_pass, mode
 ):
     """The conditions are those of CheckInputs in ROSCO's ReadSetParameters.f90, up to 2.8."""
     text = (oc4_folder / "input" / "DISCON.IN").read_text(encoding="utf-8")
-    text = re.sub(r"(?m)^.*! (VS_ConstPower|F_NumNotchFilts|F_\w+Notch_N|Fl_Mode) .*\n", "", text)
+    text = re.sub(
+        r"(?m)^.*! (VS_ConstPower|F_NumNotchFilts|F_\w+Notch_N|Fl_Mode|F_WE\w+) .*\n", "", text
+    )
     text += f"{notch} ! F_NotchType\n{2.5 if notch else 0} ! F_NotchCornerFreq\n{high_pass}"
     text += "0 0.25 ! F_NotchBetaNumDen\n0 ! Fl_Mode\n0 1 ! F_FlCornerFreq\n0 ! Fl_Kp\n"
     given, tuned = tmp_path / "given.IN", tmp_path / "tuned.IN"
     given.write_text(text, encoding="utf-8")
+    assert has_floating_feedback(given) == (notch != 1 or mode == 2)
     tuned.write_bytes(with_gains(given, {"Fl_Kp": -6.0, "F_FlCornerFreq": [0.2, 1]}))
 
     file = parameters_of_lines(tuned, tuned.read_text(encoding="utf-8").splitlines())
     assert len(file.lines) == len(text.splitlines())  # these versions read by position
     assert file.integer("Fl_Mode") == mode
-    assert file.integer("F_NotchType") > 1
+    assert file.integer("F_NotchType") == (notch or 2)
     assert file.number("F_NotchCornerFreq") > 0
 
     # The tuning analyses the filters of the given file, so the written one must act alike.
@@ -132,3 +141,15 @@ def test_on_a_fixed_foundation_the_rotor_speed_has_the_targets(model):
     for wind in (18.0, 22.0):
         poles = tuned.poles[tuned.wind_speeds.index(wind)]
         assert poles["rotor_speed"] == pytest.approx((0.2, 0.9), rel=0.15)
+
+
+def test_a_mild_load_case_does_not_weaken_the_added_ones(model):
+    def case(wind, turbulence, height):
+        sea = fowtio.SeaState(significant_height=height, peak_period=12.0)
+        return fowtio.LoadCase(name="", wind_speed=wind, turbulence=turbulence, sea=sea)
+
+    given = [case(12.0, "A", 2.0), case(13.0, 0.04, 1.0), case(24.0, None, 8.0)]
+    *_, below, cut_out = cases_to_cut_out(model, given, 11.4, 25.0)
+    assert cut_out.turbulence == pytest.approx(0.16 * (0.75 + 5.6 / 25))  # IEC 61400-1, class A
+    assert cut_out.sea.significant_height == 8.0
+    assert 3.62 < below.sea.significant_height < 4.52  # the normal seas at 20 and 24 m/s

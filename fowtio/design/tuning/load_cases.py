@@ -9,6 +9,7 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
+from fowtio.analysis.wind import turbulence_intensity
 from model.environment.sea import SeaState
 from model.environment.wind import turbulence_sigma
 from model.hydro.coefficients import most_parallel_heading
@@ -16,7 +17,7 @@ from model.hydro.coefficients import most_parallel_heading
 _PITCH_ACTIVE = 0.9  # of the rated wind speed; the pitch gains hardly change milder load cases
 _FATIGUE_CASES = 3
 _ADDED_CASES = 5
-_DEFAULT_TURBULENCE = "B"
+_DEFAULT_TURBULENCE, _LEAST_TURBULENCE = "B", "C"
 # Normal sea states of the US East Coast; Allen et al., NREL/TP-5000-76773, 2020, DLC 1.1.
 _NORMAL_WIND = (8.0, 12.0, 16.0, 20.0, 24.0)  # m/s
 _NORMAL_HEIGHT = (1.32, 1.84, 2.60, 3.62, 4.52)  # m
@@ -40,37 +41,43 @@ def cases_to_cut_out(
 ) -> list[LoadCase]:
     """Return turbulent load cases at equal steps from the rated to the cut-out wind speed [m/s].
 
-    Each continues the given load case whose wind speed is nearest, preferably a turbulent one. It
-    has the sea of that load case or a normal sea of its own wind speed, whichever is higher.
+    Each has the strongest turbulence of the given load cases. Its other conditions are those of
+    the one with the highest waves up to its wind speed, unless a normal sea is higher.
     """
     default = LoadCase(name="", wind_speed=rated, turbulence=None, sea=SeaState(kind="still"))
-    candidates = [case for case in given if case.turbulence] or given or [default]
+    speeds, step = np.linspace(rated, cut_out, _ADDED_CASES, retstep=True)
     cases = []
-    for speed in np.linspace(rated, cut_out, _ADDED_CASES).round(1).tolist():
-        nearest = min(candidates, key=lambda case: abs(case.wind_speed - speed))
+    for speed in speeds.round(1).tolist():
+        reached = (case for case in given if case.wind_speed < speed + step / 2)
+        roughest = max(reached, key=significant_height, default=given[0] if given else default)
         case = replace(
-            nearest,
+            roughest,
             name=f"added, {speed:g} m/s",
             wind_speed=speed,
-            turbulence=_turbulence(nearest, speed, model.time_scale),
+            turbulence=_strongest_turbulence(model, given, speed),
             line=0,
         )
         cases.append(_in_normal_sea_or_higher(model, case))
     return cases
 
 
-def _turbulence(case: LoadCase, speed: float, time_scale: float) -> str | float:
-    """Return the turbulence of a load case at another wind speed, by IEC 61400-1's normal model."""
+def _strongest_turbulence(model: Model, given: Sequence[LoadCase], speed: float) -> float:
+    """Return the largest intensity of some load cases at another wind speed [m/s].
 
-    def normal_intensity(wind: float) -> float:
-        full_scale = wind / time_scale
-        return turbulence_sigma(_DEFAULT_TURBULENCE, "NTM", full_scale) / full_scale
+    An intensity that is given as a number changes as in the normal model of IEC 61400-1.
+    """
 
-    if isinstance(case.turbulence, str):
-        return case.turbulence
-    if not case.turbulence:
-        return normal_intensity(speed)
-    return case.turbulence * normal_intensity(speed) / normal_intensity(case.wind_speed)
+    def normal(wind: float, category: str = _DEFAULT_TURBULENCE) -> float:
+        full_scale = wind / model.time_scale
+        return turbulence_sigma(category, "NTM", full_scale) / full_scale
+
+    intensities = []
+    for case in given:
+        if isinstance(case.turbulence, str):
+            intensities.append(turbulence_intensity(replace(case, wind_speed=speed), model.options))
+        elif case.turbulence:
+            intensities.append(case.turbulence * normal(speed) / normal(case.wind_speed))
+    return max(*intensities, normal(speed, _LEAST_TURBULENCE)) if intensities else normal(speed)
 
 
 def _in_normal_sea_or_higher(model: Model, case: LoadCase) -> LoadCase:

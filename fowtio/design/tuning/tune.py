@@ -228,8 +228,8 @@ class _Evaluator:
         floating = targets.feedback * self.generic.floating_gain(self.model.structure.hub_height)
         if floating and not self.has_feedback:
             raise ModelError(
-                f"{discon_path(self.model)} is for a version of ROSCO without floating feedback "
-                "(Fl_Mode); use a feedback of 0, or the file of a later version"
+                f"{discon_path(self.model)} is for an early version of ROSCO, whose floating "
+                "feedback needs Fl_Mode and excludes F_NotchType 1; use a feedback of 0"
             )
         old = self.model.gains
         gains = {"PC_GS_KP": proportional, "PC_GS_KI": integral}
@@ -438,13 +438,14 @@ def tune(
     named = [named_case(of_study, name) for name in cases]
     if parked := [case.name for case in named if case.parked or not case.wind_speed]:
         raise ModelError(f"the turbine is parked in {', '.join(parked)}; name operating load cases")
-    given = named or pitching_cases(of_study, generic.rated_wind)
-    operating = given or pitching_cases(of_study, 0.0)
+    pitching = pitching_cases(of_study, generic.rated_wind)
+    given = named or pitching
+    operating = pitching or pitching_cases(of_study, 0.0)
     added = cases_to_cut_out(model, operating, generic.rated_wind, generic.cut_out)
     fatigue_cases = named or evenly_spread(given)
     if not given or (search and not any(case.turbulence for case in fatigue_cases)):
         fatigue_cases = evenly_spread(added)
-    checked_cases = [*given, *added] if gives_gains or not named else given
+    checked_cases = [*named, *pitching, *added] if gives_gains or not named else named
 
     speeds = list(wind_speeds)
     if gives_gains or not speeds:

@@ -44,7 +44,7 @@ from model.turbine.control.controller import (
 
 _NAMED = re.compile(r"([^!]*)!\s*([A-Za-z]\w*)")
 _SCHEDULE_FRACTION, _SCHEDULE_DAMPING = 0.25, 0.7  # ROSCO: filters of pitch and torque
-_NOTCH_OF_TOWER_TOP = 2  # a bit of F_NotchType; 1 is the generator speed
+_NOTCH_OF_SPEED, _NOTCH_OF_TOWER_TOP = 1, 2  # values of F_NotchType
 _FIXED_HIGH_PASS = 0.0167  # rad/s, in Filters.f90 of the early versions
 _NEW_WITH_MODE = {
     "PRC_Mode": {"PRC_Comm": 0},
@@ -165,9 +165,14 @@ def with_gains(path: Path, gains: Mapping[str, ArrayLike]) -> bytes:
 
 
 def has_floating_feedback(path: Path) -> bool:
-    """Return whether the version of ROSCO that a DISCON.IN file is for has a floating feedback."""
+    """Return whether the version of ROSCO that a file is for allows a floating feedback with it.
+
+    The first versions have none. The next need their only notch filter for it.
+    """
     file = parameters_of_lines(path, read_lines(path))
-    return file.has("Fl_Mode") or file.has("VS_ConstPower")  # from 2.9 on, Fl_Mode is optional
+    if not _has_fixed_high_pass(file):
+        return True
+    return file.has("Fl_Mode") and file.integer("F_NotchType") != _NOTCH_OF_SPEED
 
 
 def _feedback_switches(file: InputFile) -> dict[str, ArrayLike]:
@@ -177,10 +182,7 @@ def _feedback_switches(file: InputFile) -> dict[str, ArrayLike]:
         values["Fl_n"] = 1
     if not _has_fixed_high_pass(file) and file.number("F_FlHighPassFreq", 0.0) <= 0:
         values["F_FlHighPassFreq"] = _floating_high_pass(file)
-    # Versions before 2.9 stop unless their single notch filter acts on the tower top.
-    if _notch_inputs(file):
-        values["F_NotchType"] = file.integer("F_NotchType") | _NOTCH_OF_TOWER_TOP
-    elif file.has("F_NotchType"):
+    if not file.has("VS_ConstPower") and not _notch_inputs(file):  # before 2.9, it needs a notch
         values["F_NotchType"] = _NOTCH_OF_TOWER_TOP
         values["F_NotchCornerFreq"] = 1.0
         values["F_NotchBetaNumDen"] = [0.25, 0.25]  # equal zeros and poles have no effect
@@ -189,7 +191,9 @@ def _feedback_switches(file: InputFile) -> dict[str, ArrayLike]:
 
 def _has_fixed_high_pass(file: InputFile) -> bool:
     """Return whether a file is for the early versions, in which F_FlHighPassFreq is no input."""
-    return file.has("F_NotchType") and not file.has("F_FlHighPassFreq")
+    # Later files may omit that input, but not the other one that came with it.
+    is_later = file.has("F_FlHighPassFreq") or file.has("F_WECornerFreq")
+    return file.has("F_NotchType") and not is_later
 
 
 def _floating_high_pass(file: InputFile) -> float:
@@ -246,7 +250,7 @@ def _new_inputs(file: InputFile) -> dict[str, object]:
     """Return inputs that ROSCO 2.10 requires, with the values that act as earlier versions did."""
     corner = file.text("F_WECornerFreq", "0.20944")  # rad/s, a constant in early versions
     values: dict[str, object] = {"F_WECornerFreq": corner, "F_VSRefSpdCornerFreq": corner}
-    if file.integer("Fl_Mode", 0):
+    if file.integer("Fl_Mode", 0) or _has_fixed_high_pass(file):
         values["F_FlHighPassFreq"] = _floating_high_pass(file)
     if file.has("F_NotchType") and file.number("FA_KI", 0.0) > 0:  # -1 switched the damper off
         values |= {"TD_Mode": 1, "FA_HPFCornerFreq": file.text("FA_HPF_CornerFreq", "0")}
@@ -291,8 +295,7 @@ def _notch_inputs(file: InputFile) -> dict[str, object]:
         "F_NotchBetaDen": denominator,
         "F_GenSpdNotch_N": kind % 2,
         "F_GenSpdNotch_Ind": 1,
-        # A feedback that is off gets the notch when it is switched on; see `_feedback_switches`.
-        "F_TwrTopNotch_N": kind // 2 if file.integer("Fl_Mode", 0) else 1,
+        "F_TwrTopNotch_N": kind // 2,
         "F_TwrTopNotch_Ind": 1,
     }
 

@@ -134,7 +134,7 @@ class InputFile:
                 found=self.lines[again - 1],
             )
         take(self.path, first)
-        return self.entries[name.lower()][1]
+        return list(self.entries[name.lower()][1])  # a copy, because parsed files are shared
 
     def text(self, name: str, default=_MISSING) -> str:
         """Return the value of a name as text without quotes."""
