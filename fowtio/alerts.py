@@ -31,7 +31,7 @@ _CONSEQUENCES = {
     "no_controller": "deck_condition",
     "no_moorings": "natural_period published_period offset large_motion",
     "constants": "balance offset",
-    "another_hull": "haskind balance published_period",
+    "another_hull": "hydrostatic_stiffness haskind balance published_period",
     "anchors": "mooring_depth line_properties asymmetric_moorings mooring_lines",
     "line_properties": "balance natural_period published_period mooring_lines",
     "balance": "offset published_period",

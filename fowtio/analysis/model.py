@@ -25,6 +25,7 @@ from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
 from model.hydro.drag.elements import DragMembers, no_drag
 from model.hydro.drag.linearisation import DRAG_MODELS
 from model.hydro.drag.surface import SurfaceDrag
+from model.hydro.evidence import buoyancy_force, weight_of
 from model.hydro.member_qtf import DriftMembers
 from model.hydro.qtf import QTF
 from model.loads.sections import ExtraOutputs
@@ -36,8 +37,16 @@ from model.turbine.control.controller import RotorController, rosco_gains
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.structure.blade import Blade
 from model.turbine.structure.dampers import Damper
+from model.turbine.structure.matrices import structural_matrices
 from model.turbine.structure.tower import TOWER_MODES, Tower
-from model.turbine.structure.turbine import Drivetrain, Rotor, TurbineStructure, YawBearing
+from model.turbine.structure.turbine import (
+    Drivetrain,
+    Rotor,
+    TurbineStructure,
+    YawBearing,
+    mounted,
+    platform_matrices,
+)
 from model.values import changed, differences, element, leaves
 
 if TYPE_CHECKING:  # the analysis only passes the source on
@@ -412,6 +421,22 @@ class Model:
             return None
         modes = self.hull.modes_in(self.hydro, self.mooring)
         return HullLoads(modes, modes.body, self.platform, self.options.low_frequency_excitation)
+
+    @property
+    def rigid_mass(self) -> NDArray:
+        """The mass matrix (6, 6) of platform and turbine about the origin, without dampers."""
+        turbine = structural_matrices(self.structure, (), np.zeros(0))
+        platform, _, _ = platform_matrices(self.platform, self.gravity)
+        return platform + mounted(turbine, self.structure.frame()).mass
+
+    @property
+    def metacentric_heights(self) -> NDArray:
+        """Those (2,) in roll and pitch [m]: stiffness of buoyancy and weight at rest over ρ g V."""
+        stiffness = self.hydro.hydrostatic_stiffness + weight_of(self.rigid_mass, self.gravity)
+        tilt = np.diag(stiffness)[3:5]
+        if stiffness[2, 2] > 0:  # the floater tilts about the centre of its waterplane
+            tilt = tilt - stiffness[2, 3:5] ** 2 / stiffness[2, 2]
+        return tilt / buoyancy_force(self.hydro)
 
     def yawed(self, yaw_error: float) -> TurbineStructure:
         """Return the structure with the wind at an angle [rad] to the axis of the nacelle."""

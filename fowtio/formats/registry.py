@@ -30,6 +30,7 @@ from fowtio.formats.hydro.read import WAMIT_MEMBERS, read_hydro
 from fowtio.formats.hydro.wamit import (
     WAMIT_EXCITATION,
     WAMIT_HYDROSTATICS,
+    WAMIT_MOTIONS,
     WAMIT_RADIATION,
     WAMIT_SET,
     set_member,
@@ -83,6 +84,7 @@ FORMATS: dict[Format, tuple[str, ...]] = {
     WAMIT_RADIATION: (".1",),
     WAMIT_EXCITATION: (".2", ".3"),
     WAMIT_HYDROSTATICS: (".hst",),
+    WAMIT_MOTIONS: (".4",),
     WAMIT_SET: (),
     WAMIT_DRIFT: (".7", ".8", ".9"),
     WAMIT_SECOND_ORDER: (*(".10d", ".11d", ".12d"), *(".10s", ".11s", ".12s")),

@@ -508,13 +508,16 @@ def contributions(assembly: OperatingPoints, point: OperatingPoint) -> Table:
     parts = all_parts(point.system, point.mean)
     rows = [_contribution(p, p.force - p.stiffness @ (point.mean.offset - p.point)) for p in parts]
     total = [sum(row[k] for row in rows) for k in range(1, 10)]
+    roll, pitch = assembly.model.metacentric_heights
     where = assembly.label(point)
     return Table(
         name=f"contributions_{slug(where)}",
         title=f"Contributions to the equation of motion, {where}",
         columns=_contribution_columns(),
         rows=(*rows, ("Sum", *total, "equilibrium at the mean offset")),
-        note="Matrices and moments are about the origin, and forces are at the mean offset.",
+        note="Matrices and moments are about the origin, and forces are at the mean offset."
+        f" Hydrostatics: {assembly.model.hydro.contents.stiffness}. The metacentric height at rest,"
+        f" without moorings, is {roll:.3g} m in roll and {pitch:.3g} m in pitch.",
     )
 
 

@@ -308,6 +308,8 @@ class Study:
         Study file, or primary file of a deck alone.
     geometry : mapping
         The dimensions of the turbine that the study gives, by the keys of `GEOMETRY`.
+    hydro_stiffness, hydro_additional : str, tuple of str, optional
+        What the hydrostatic stiffness includes, and which additional matrices of its run apply.
     hydro_options : dict
         Keyword arguments of `read_hydro` for the coefficient file.
     linearisations : tuple of LinearisationEntry
@@ -351,6 +353,8 @@ class Study:
     parts: Parts = field(default_factory=Parts)
     geometry: Mapping[str, Any] = field(default_factory=dict)
     hydro_options: dict[str, Any] = field(default_factory=dict)
+    hydro_stiffness: str | None = None
+    hydro_additional: tuple[str, ...] | None = None
     linearisations: tuple[LinearisationEntry, ...] = ()
     rotor: RotorEntry | None = None
     cases: tuple[LoadCase, ...] = ()
@@ -473,6 +477,22 @@ _HYDRO = tuple(
         ("HydroRepair", "repair", FLAG, "replace unphysical coefficients; DEFAULT: True"),
     )
 )
+_HYDRO_TERMS = (
+    Value(
+        "HydroStiffness",
+        "hydro_stiffness",
+        choice(("buoyancy", "with_platform", "with_floater")),
+        "weight in the stiffness as it is read; DEFAULT: decided from the evidence",
+        None,
+    ),
+    Value(
+        "HydroAdditional",
+        "hydro_additional",
+        TEXT,
+        "additional matrices of the run to use: any of mass, damping and stiffness, or none",
+        None,
+    ),
+)
 _PERIODS = (
     Value("Mode", "mode", choice(PLATFORM_DOFS + TOWER_MODES), "degree of freedom"),
     Value("Period", "period", number("s", above=0), "natural period"),
@@ -486,7 +506,7 @@ STUDY_FILE = Form(
     sections={
         "MODEL": entries(Study) + ROTOR,
         "PLATFORM AND MOORING": entries(Parts),
-        "COEFFICIENT FILE": _HYDRO,
+        "COEFFICIENT FILE": _HYDRO + _HYDRO_TERMS,
         "DRAG MEMBERS": (MEMBERS,),
         "DAMPING AND DRAG COEFFICIENTS": (COEFFICIENTS,),
         "LINEARISATIONS": (_LINEARISATIONS,),
@@ -551,6 +571,7 @@ def load(path: str | Path) -> Study:
         text = "ControllerFile would have no effect beside RotorTable or TurbineFile; remove one"
         contents.problem("controller", text)
     contents.raise_problems()
+    additional = contents["hydro_additional"] or ""
     return contents.make(
         Study,
         path=path,
@@ -558,6 +579,8 @@ def load(path: str | Path) -> Study:
         parts=contents.make(Parts, members=members, coefficients=coefficients),
         geometry=geometry,
         hydro_options=hydro_options,
+        hydro_stiffness=contents["hydro_stiffness"],
+        hydro_additional=tuple(additional.lower().replace(",", " ").split()) or None,
         linearisations=linearisations,
         cases=cases,
         options=contents.make(Options, extras=contents.make(ExtraOutputs)),
@@ -593,6 +616,9 @@ def _hydro_options(contents: Contents) -> dict[str, Any]:
         contents.problem(
             "hydro_mass" if weight[0] else "hydro_centre", "HydroMass and HydroCM belong together"
         )
+    if any(weight) and contents["hydro_stiffness"]:
+        text = "HydroStiffness and HydroMass both give the weight in the file; remove one"
+        contents.problem("hydro_stiffness", text)
     return options | {"weight": weight} if all(weight) else options
 
 

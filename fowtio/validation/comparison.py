@@ -38,6 +38,7 @@ from fowtio.validation.evaluation import (
 from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
 from fowtio.validation.reference.records import LIMIT, Records, reference_records
 from fowtio.validation.reference.rotor_wind import recorded_winds
+from fowtio.validation.reference.solver_raos import is_solver_file, solver_columns
 from fowtio.validation.reference.wind_field import SAME, start_in_field
 from fowtio.validation.replay.record_checks import DOUBT, check_constant, check_records
 from fowtio.validation.replay.responses import (
@@ -123,7 +124,10 @@ def validate(
     log.info(f"reading the reference of {reference.case}")
     given = reference.files if series is None else series
     sources = [given] if isinstance(given, SeriesSource) else list(given)
-    if (
+    if len(sources) == 1 and is_solver_file(sources[0]):
+        raos = solver_columns(Path(str(sources[0])), assembly.model, prediction.case.sea.heading)
+        found = compare_table(prediction, reference, raos)
+    elif (
         not sources
         or isinstance(sources[0], TimeSeries)
         or not is_frequency_table(sources[0], reference.sheet)

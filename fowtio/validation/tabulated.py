@@ -12,6 +12,7 @@ from scipy.integrate import trapezoid
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
 from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
+from fowtio.formats.series.columns import Columns
 from fowtio.formats.series.spectra import FrequencyTable, read_frequency_table
 from fowtio.study.references import Reference
 from fowtio.validation.evaluation import negligible_quantities, with_checks
@@ -25,7 +26,7 @@ COVERED = 0.9  # of the predicted variance; a table that covers less is reported
 
 
 def compare_table(
-    prediction: LoadCaseResult, reference: Reference, source: str | Path | pd.DataFrame
+    prediction: LoadCaseResult, reference: Reference, source: str | Path | pd.DataFrame | Columns
 ) -> TableValidation:
     """Compare σ and DEL of spectra, and amplitudes and σ of RAOs, in the range of the table.
 

@@ -13,6 +13,7 @@ from scipy.interpolate import CubicSpline
 from model.conventions import freeze
 from model.describe import brief_repr
 from model.environment.airy import wavenumber
+from model.hydro.contents import HydroContents
 from model.hydro.interpolation import at_heading, heading_error, wave_phase, within_headings
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
 from model.hydro.scales import largest_of_kind
@@ -20,6 +21,7 @@ from model.interpolation import interpolate
 from model.reuse import cached_property
 
 LOW_FREQUENCY = ("hold", "hydrostatic")
+_BUOYANCY_ALONE = HydroContents()
 _FADE = 1 / 30  # of the highest frequency, within which the slope of the excitation fades beyond it
 _REFINED_STEP = 0.02  # of the frequency scale; 0.013 rad/s for OC4
 
@@ -47,7 +49,7 @@ class HydroCoefficients:
     excitation : (m, n, 6) array, optional
         Complex, per metre of wave amplitude [N/m, N m/m].
     hydrostatic_stiffness : (6, 6) array, optional
-        Of the buoyancy alone, without the weight.
+        Of the buoyancy alone, unless `contents` says that it may include more.
     volume : float, optional
         Displaced at rest [m³].
     centre_of_buoyancy : (3,) array, optional
@@ -63,6 +65,8 @@ class HydroCoefficients:
         include them. Their wave force is computed at any frequency and heading.
     notes : tuple of Note
         What was assumed or repaired when the data were read.
+    contents : HydroContents
+        What the stiffness includes, and the additional matrices and RAOs of the run.
 
     Raises
     ------
@@ -85,6 +89,7 @@ class HydroCoefficients:
     depth: float = np.inf
     members: InertiaElements | None = None
     notes: tuple[Note, ...] = ()
+    contents: HydroContents = _BUOYANCY_ALONE
 
     __repr__ = brief_repr
 

@@ -206,7 +206,7 @@ oc4.3 | * | 356 x 0 | refused
 oc4.3 | * | 356 x 0.1 | haskind another_hull
 oc4.hst | 3 3 | 2 x 10 | another_hull
 oc4.hst | 3 3 | 2 x -1 | another_hull
-oc4.hst | 5 5 | 2 x 0.1 | another_hull
+oc4.hst | 5 5 | 2 x 0.1 | hydrostatic_stiffness
 ElastoDyn.dat | PtfmCMzt | -1.346 | refused
 ElastoDyn.dat | PtfmCMyt | -13.46 | offset
 ElastoDyn.dat | NacYIner | 2607 | refused
@@ -268,8 +268,8 @@ study | heave    17.5 | heave    0.057 | published_period
 study | Duration | 3 | options
 study | FreqMax | 1e9 | frequency_grid
 oc4.hst | 3 3 | 2 x 0.001 | another_hull data_range natural_period
-oc4.hst | 4 4 | 2 x 2 | another_hull
-oc4.hst | 4 4 | 2 x 0.5 | another_hull
+oc4.hst | 4 4 | 2 x 2 | hydrostatic_stiffness
+oc4.hst | 4 4 | 2 x 0.5 | hydrostatic_stiffness
 oc4.hst | * | 2 x 1000 | refused
 oc4.1 | * | 34 x 1.3 | haskind
 oc4.1 | * | 34 x 0.5 | haskind

@@ -116,6 +116,7 @@ def _hydro(folder: Path) -> dict[str, Path]:
     folder.mkdir()
     body = synthetic(gravity=9.81)
     rows = {
+        "WAMIT_MOTIONS": (".4", " {t} 0.0 1"),
         "WAMIT_DRIFT": (".8", " {t} 0.0 0.0 1"),
         "WAMIT_SECOND_ORDER": (".12d", " {t} {t} 0.0 0.0 1"),
     }

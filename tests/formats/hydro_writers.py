@@ -101,9 +101,11 @@ def spaced(title: str) -> str:
     return "   ".join(" ".join(word) for word in title.split())
 
 
-def lis_text(hydro, centre=(0.0, 0.0, 0.0), structures=1, limits=True, parts=True) -> str:
+def lis_text(
+    hydro, centre=(0.0, 0.0, 0.0), structures=1, limits=True, parts=True, springs=0.0, damping=None
+) -> str:
     """Return the pages of a .LIS that hold hydrodynamics, for one structure or several equal
-    ones.
+    ones. Additional `springs` and `damping` (6, 6) are about the centre.
     """
     h, force = seen_from(hydro, np.asarray(centre, dtype=float))
     lines = [
@@ -125,7 +127,7 @@ def lis_text(hydro, centre=(0.0, 0.0, 0.0), structures=1, limits=True, parts=Tru
             "1",
             *_lis_statics(h, centre, s),
             "1",
-            *_lis_parameters(h, centre, force, s, parts),
+            *_lis_parameters(h, centre, force, s, parts, springs, damping),
         ]
         lines += _lis_limits(h, s) if limits else []
     return "\n".join([*lines, "1"]) + "\n"
@@ -175,6 +177,11 @@ def _lis_statics(h, centre, s) -> list[str]:
         f"   POSITION OF THE CENTRE OF BUOYANCY      BX = {x:13.4f}",
         f"                                           BY = {y:13.4f}",
         f"                                           BZ = {z:13.4f}",
+        "   3. TOTAL HYDROSTATIC STIFFNESS",
+        *(
+            f"   {label} =" + "".join(f"{v:14.5E}" for v in h.hydrostatic_stiffness[k, 2:])
+            for k, label in enumerate(("HEAVE( Z)", "ROLL (RX)", "PITCH(RY)"), 2)
+        ),
     ]
 
 
@@ -202,10 +209,12 @@ def _lis_matrix(title: str, matrix) -> list[str]:
     ]
 
 
-def _lis_parameters(h, centre, force, s, parts) -> list[str]:
+def _lis_parameters(h, centre, force, s, parts, springs, damping) -> list[str]:
     lines = _lis_page(s) + ["    BUOYANCY FORCE . . . . . =  1.0E+00"]
     lines += ["    THE CENTRE OF GRAVITY  AT ( {:12.4E}, {:12.4E}, {:12.4E})".format(*centre)]
-    lines += _lis_matrix("STIFFNESS MATRIX", h.hydrostatic_stiffness)
+    lines += _lis_matrix("STIFFNESS MATRIX", h.hydrostatic_stiffness + springs)
+    if damping is not None:
+        lines += _lis_matrix("FREQUENCY INDEPENDENT DAMPING", damping)
     for n, w in enumerate(h.omega):
         lines += [
             "1",

@@ -62,6 +62,8 @@ def read_aqwa_ah1(
     if "HYDSTIFFNESS" in file.sections:
         blocks, _ = file.blocks("HYDSTIFFNESS", [(s,) for s in chosen])
         fields["hydrostatic_stiffness"] = block_diag(*blocks)
+    if "FIDD" in file.sections:  # frequency-independent diagonal damping
+        fields["damping"] = np.diag(file.blocks("FIDD", [(s,) for s in chosen], rows=1)[0].ravel())
     keys = list(product(chosen, range(1, len(heading) + 1), range(1, len(omega) + 1)))
     polar, lines = file.blocks("FORCERAO", keys, rows=2)
     forces = from_lags(path, polar[:, 0], polar[:, 1], lines).reshape(

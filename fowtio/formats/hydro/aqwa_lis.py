@@ -3,16 +3,16 @@
 Source of the format: AQWA's Reference and Theory Manuals and the listings that AQWA-Line writes
 (version 2023). All matrices and forces are about the structure's centre of gravity, and the wave's
 crest is there too: forces are brought to the origin with moment arms and with the wave's phase
-between the two. The stiffness about the centre of gravity is the hydrostatic pressure's alone
-(Theory Manual, section 3.3): the weight has no moment there. "Low" and "high" frequency (0.001 and
-100 rad/s, option LHFR) are taken for zero and infinity.
+between the two. The weight has no moment about that point (Theory Manual, section 3.3), but the
+STIFFNESS MATRIX includes the user's additional stiffness (ASTF). "Low" and "high" frequency (0.001
+and 100 rad/s, option LHFR) are taken for zero and infinity.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import numpy as np
@@ -21,6 +21,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
     BodyChoice,
+    additional_matrices,
     checked_sum,
     choose_bodies,
     coefficients,
@@ -32,8 +33,10 @@ from fowtio.formats.hydro.common import (
     wave_number,
 )
 from fowtio.formats.text import number_at, numbers, read_lines
-from model.hydro.bodies import MATRICES, HydroBody
+from model.conventions import rigid_mass
+from model.hydro.bodies import MATRICES, HydroBody, body_motions
 from model.hydro.coefficients import HydroCoefficients
+from model.hydro.contents import ADDITIONAL, SPRINGS, HydroContents, PrintedMotions
 
 _LABELS = ("X", "Y", "Z", "RX", "RY", "RZ")
 _NUMBER = r"([-+]?\d[\d.]*(?:[EeDd][-+]?\d+)?)"
@@ -47,7 +50,10 @@ _MATRIX_TITLES = {
     "ADDED MASS": "added_mass",
     "DAMPING": "radiation_damping",
     "STIFFNESS MATRIX": "hydrostatic_stiffness",
+    "FREQUENCY INDEPENDENT DAMPING": "damping",
+    "FREQUENCY INDEPENDENT ADDED MASS": "mass",
 }
+_RAOS = "R.A.O.S-VARIATION WITH WAVE PERIOD"
 _TOTAL = "FROUDE KRYLOV + DIFFRACTION FORCES-VARIATION WITH WAVE PERIOD/FREQUENCY"
 _PARTS = (
     "FROUDE KRYLOV FORCES-VARIATION WITH WAVE PERIOD",
@@ -71,16 +77,22 @@ def read_aqwa_lis(
     for structure in chosen:
         own = [page for page in pages if page.structure == structure]
         bodies.append(_lis_body(path, lines, own))
-        parts.append(_lis_matrices(path, lines, own, omega))
+        parts.append(_lis_matrices(path, lines, own, omega) | _lis_buoyancy(path, lines, own))
         forces.append(_lis_force(path, lines, own, heading, omega))
     matrices = {
         name: _uncoupled([part[name] for part in parts])
-        for name in MATRICES
+        for name in (*MATRICES, "buoyancy")
         if all(name in part for part in parts)
     }
-    return aqwa_coefficients(
+    for name in ("mass", "damping"):
+        matrices[name] = _uncoupled([part.get(name, np.zeros((6, 6))) for part in parts])
+    hydro = aqwa_coefficients(
         path, bodies, heading, omega, forces, repair=repair, **matrices, **water
     )
+    if len({page.structure for page in pages if page.kind == "parameters"}) > 1:
+        return hydro  # the RAOs are those of structures that move separately
+    motions = _lis_motions(path, lines, own, bodies[0], (heading, omega), water)
+    return replace(hydro, contents=replace(hydro.contents, motions=motions))
 
 
 def _uncoupled(blocks: list[np.ndarray]) -> np.ndarray:
@@ -141,18 +153,41 @@ def aqwa_coefficients(path, bodies, heading, omega, forces, **fields) -> HydroCo
         [rad/s]
     forces : sequence of (m, n, 6) array
         Excitation of each body, e^{+iωt}.
+    **fields
+        Those of `coefficients`, and as far as the file has them, the stiffness of `buoyancy` and
+        the additional `mass` and `damping` (6 k, 6 k).
 
     Raises
     ------
     FormatError
     """
     unit, angle = _mass_unit(path, fields["density"], fields["gravity"]), np.radians(heading)
-    for name in fields.keys() & {"density", *MATRICES}:
+    for name in fields.keys() & {"density", "buoyancy", *ADDITIONAL, *MATRICES}:
         fields[name] = unit * fields[name]
+    fields["contents"] = _separate_additional(bodies, fields)
     k = wave_number(path, omega, fields["depth"], fields["gravity"])
     parts = [phase_to_origin(f, angle, k, b.position) for f, b in zip(forces, bodies, strict=True)]
     force = unit * np.concatenate(parts, axis=-1)
     return coefficients(path, bodies, omega=omega, heading=angle, excitation=force, **fields)
+
+
+def _separate_additional(bodies: Sequence[HydroBody], fields: dict) -> HydroContents:
+    """Move the matrices that the user added from the fields to the contents."""
+    matrices = {name: fields.pop(name) for name in ADDITIONAL if name in fields}
+    total, buoyancy = fields.get("hydrostatic_stiffness"), fields.pop("buoyancy", None)
+    contents = HydroContents(stiffness="buoyancy alone, as on the page of hydrostatic properties")
+    if total is not None:
+        if buoyancy is None:
+            possible = np.zeros((6, 6))
+            possible[2:5, 2:] = 1.0  # buoyancy has no other entries
+            buoyancy = total * np.kron(np.eye(len(bodies)), possible)
+            text = "no weight; the file does not tell whether heave, roll and pitch include"
+            contents = HydroContents(stiffness=f"{text} {SPRINGS}", may_include=SPRINGS)
+        # The matrix has five digits, and the page of hydrostatic properties six.
+        is_rounding = np.isclose(total, buoyancy, rtol=2e-4, atol=1e-6 * abs(buoyancy[2, 2]))
+        matrices["stiffness"] = np.where(is_rounding, 0.0, total - buoyancy)
+        fields["hydrostatic_stiffness"] = np.where(is_rounding, total, buoyancy)
+    return replace(contents, additional=additional_matrices(bodies, matrices))
 
 
 def from_lags(path, amplitude: np.ndarray, lag: np.ndarray, line) -> np.ndarray:
@@ -199,6 +234,7 @@ class _ListingPage:
 _KINDS = {
     "HYDRODYNAMICPARAMETERSFORSTRUCTURE": "parameters",
     "HYDRODYNAMICPARAMETERSATLOW": "limits",
+    "MASSANDINERTIAPROPERTIES": "inertia",
     "HYDROSTATICPROPERTIES": "statics",
     "WAVEFREQUENCIES/PERIODSANDDIRECTIONS": "grid",
 }
@@ -214,7 +250,7 @@ def _pages(lines) -> list[_ListingPage]:
     for k, last in zip(titles, [*titles, len(lines)][1:], strict=True):
         title = re.sub(r"[\s*]", "", lines[k])
         kind = next((v for text, v in _KINDS.items() if title.startswith(text)), None)
-        own = re.search(r"FORSTRUCTURE(\d+)", title)
+        own = re.search(r"(?:FOR|OF)STRUCTURE(\d+)", title)
         if kind is None:
             if (
                 own
@@ -298,7 +334,8 @@ def _lis_matrices(path, lines, own, omega) -> dict[str, np.ndarray]:
         text = " ".join(lines[k].split())
         if value := re.search(rf"WAVE FREQUENCY =\s*{_NUMBER}", text):
             frequency = number_at(path, k + 1, value[1])
-        name = _MATRIX_TITLES.get(text.partition(" FOR FORCE")[0])
+        constant = re.search("FREQUENCY INDEPENDENT (DAMPING|ADDED MASS)", text)
+        name = _MATRIX_TITLES.get(constant[0] if constant else text.partition(" FOR FORCE")[0])
         if name is None or any(int(s) != page.structure for s in re.findall(r"#\s*(\d+)", text)):
             continue
         matrix = _matrix(path, lines, k + 1, page.last)
@@ -315,6 +352,46 @@ def _lis_matrices(path, lines, own, omega) -> dict[str, np.ndarray]:
             raise FormatError(path, None, expected, f"at {len(table)}", "Is the file complete?")
         out[name] = np.array(list(table.values()))
     return out
+
+
+def _page_text(lines, pages: Sequence[_ListingPage], kind: str) -> str:
+    return "\n".join(line for p in pages if p.kind == kind for line in lines[p.first : p.last])
+
+
+def _lis_buoyancy(path, lines, pages: Sequence[_ListingPage]) -> dict[str, np.ndarray]:
+    """Return `buoyancy`, the stiffness (6, 6) on the page of hydrostatic properties, if any."""
+    text = _page_text(lines, pages, "statics")
+    rows = re.findall(r"(?:HEAVE|ROLL|PITCH) *\( *R?[XYZ]\) *=(.*)", text)[:3]
+    if not rows:
+        return {}
+    values = _maybe(" ".join(rows)) or []
+    if len(values) not in (9, 12):  # with or without the column of yaw
+        raise FormatError(path, None, "three rows of TOTAL HYDROSTATIC STIFFNESS", " ".join(rows))
+    stiffness = np.zeros((6, 6))
+    stiffness[2:5, 2 : 2 + len(values) // 3] = np.reshape(values, (3, -1))
+    return {"buoyancy": stiffness}
+
+
+def _lis_motions(path, lines, pages, body: HydroBody, grid, water) -> PrintedMotions | None:
+    """Return RAOs and mass of a structure; `grid` has headings [deg] and frequencies [rad/s]."""
+    try:
+        raos = _lis_table(path, lines, pages, _RAOS, *grid)
+    except FormatError:  # a resonance may overflow its column, which harms no coefficient
+        return None
+    if raos is None:
+        return None
+    heading, omega = np.radians(grid[0]), grid[1]
+    k = wave_number(path, omega, water["depth"], water["gravity"])
+    raos = phase_to_origin(raos * np.repeat([1.0, np.pi / 180], 3), heading, k, body.position)
+    text, mass = _page_text(lines, pages, "inertia"), None
+    total = re.search(rf"T O T A L\s+\d+\s+{_NUMBER}", text)
+    inertia = re.search("INERTIA MATRIX" + 9 * rf"\s+{_NUMBER}", text)
+    if total and inertia:
+        unit = _mass_unit(path, water["density"], water["gravity"])
+        values = [unit * number_at(path, None, word) for word in (total[1], *inertia.groups())]
+        mass = rigid_mass(values[0], np.zeros(3), np.reshape(values[1:], (3, 3)))
+    motion = body_motions([body])
+    return PrintedMotions(omega=omega, heading=heading, raos=raos, motion=motion, mass=mass)
 
 
 def _matrix(path, lines, start: int, last: int) -> np.ndarray:

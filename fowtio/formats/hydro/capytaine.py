@@ -19,6 +19,9 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
     FLOATS_FREELY,
+    WEIGHT_ASSUMED,
+    WEIGHT_SUBTRACTED,
+    WEIGHT_UNKNOWN,
     BodyChoice,
     checked_sum,
     choose_bodies,
@@ -33,6 +36,7 @@ from model.conventions import PLATFORM_DOFS
 from model.environment.airy import wavenumber
 from model.hydro.bodies import HydroBody
 from model.hydro.coefficients import HydroCoefficients, Note, tabulated
+from model.hydro.contents import WEIGHT, HydroContents
 
 if TYPE_CHECKING:  # every deck needs this module, but few need xarray
     import xarray as xr
@@ -88,6 +92,7 @@ def read_capytaine(
         heading=None if force is None else data["wave_direction"].values.astype(float).ravel(),
         excitation=None if force is None else np.conj(force),
         hydrostatic_stiffness=None if any(b is None for b in blocks) else block_diag(*blocks),
+        contents=_contents(data, weight),
         density=float(data["rho"]),
         gravity=float(data["g"]),
         depth=float(data["water_depth"]),
@@ -244,6 +249,8 @@ def _stiffness(path, data: xr.Dataset, weight, point, notes: list[Note]) -> np.n
     matrix = _matrices(data["hydrostatic_stiffness"])
     if data["hydrostatic_stiffness"].attrs.get("weight") == "excluded":
         return matrix
+    if data["hydrostatic_stiffness"].attrs.get("weight") == "unknown" and weight is None:
+        return matrix
     mass, centre = weight or (_scalar(data, "disp_mass"), _centre(path, data, "center_of_mass"))
     if weight is None and "inertia_matrix" in data:
         inertia = _matrices(data["inertia_matrix"])
@@ -255,6 +262,16 @@ def _stiffness(path, data: xr.Dataset, weight, point, notes: list[Note]) -> np.n
         notes.append(Note(f"{text} give (--mass and --centre, HydroMass and HydroCM)"))
         return None
     return without_weight(matrix, mass, centre, point, float(data["g"]))
+
+
+def _contents(data: xr.Dataset, weight: tuple | None) -> HydroContents:
+    """Return what the result of `_stiffness` contains."""
+    stated = data.get("hydrostatic_stiffness", data).attrs.get("weight")
+    if stated == "excluded":
+        return HydroContents()
+    if weight or "inertia_matrix" in data:
+        return WEIGHT_SUBTRACTED
+    return WEIGHT_UNKNOWN if stated == "unknown" else WEIGHT_ASSUMED
 
 
 def _centre(path, data: xr.Dataset, variable: str) -> np.ndarray | None:
@@ -281,8 +298,8 @@ def write_capytaine(
     """Write coefficients as a netCDF file in the layout of Capytaine 2 and 3.
 
     Double precision, Capytaine's convention e^{-iωt}. Frequencies zero and infinite carry the
-    limits of the added mass; their excitation is not a number. The hydrostatic stiffness is that of
-    buoyancy alone, stated in its attribute `weight`.
+    limits of the added mass; their excitation is not a number. The attribute `weight` of the
+    hydrostatic stiffness is "excluded", or "unknown" if the source did not tell.
     """
     import xarray as xr
 
@@ -322,7 +339,8 @@ def write_capytaine(
         coordinates |= {"complex": ["re", "im"], "wave_direction": hydro.heading}
     if hydro.hydrostatic_stiffness is not None:
         dims = ("influenced_dof", "radiating_dof")
-        data["hydrostatic_stiffness"] = (dims, hydro.hydrostatic_stiffness, {"weight": "excluded"})
+        weight = "unknown" if hydro.contents.may_include == WEIGHT else "excluded"
+        data["hydrostatic_stiffness"] = (dims, hydro.hydrostatic_stiffness, {"weight": weight})
     if hydro.volume is not None:
         data["disp_volume"] = hydro.volume
     if hydro.centre_of_buoyancy is not None:

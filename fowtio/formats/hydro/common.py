@@ -6,7 +6,7 @@ Every reader ends in `coefficients`, which repairs the tables and refers them to
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 import numpy as np
@@ -18,9 +18,11 @@ from fowtio.formats.text import number_table, numbers
 from model.conventions import PLATFORM_DOFS, move_matrix, weight_stiffness
 from model.environment.airy import wavenumber
 from model.hydro import repair as repairs
-from model.hydro.bodies import HydroBody, rigid_body
+from model.hydro.bodies import HydroBody, body_motions, rigid_body
 from model.hydro.checks import scaled
 from model.hydro.coefficients import HydroCoefficients, Note
+from model.hydro.contents import WEIGHT, HydroContents
+from model.hydro.evidence import rao_errors
 from model.hydro.interpolation import wave_phase
 
 LARGEST = 1e60  # beyond every coefficient; a larger number counts as missing
@@ -29,6 +31,16 @@ FLOATS_FREELY = Note(
     "the file has no displaced volume; the body is assumed to displace its mass "
     "(--volume, HydroVolume)"
 )
+WEIGHT_SUBTRACTED = HydroContents(stiffness="buoyancy alone, after subtracting the stated weight")
+WEIGHT_ASSUMED = HydroContents(
+    stiffness="the weight of the displaced mass is subtracted; the file does not tell whether the"
+    " run had another mass",
+    may_include=WEIGHT,
+)
+WEIGHT_UNKNOWN = HydroContents(
+    stiffness="the file does not tell whether the stiffness includes the weight", may_include=WEIGHT
+)
+_SAME_RAO = 0.05  # forces of three digits and phases in whole degrees explain about 1 %
 BodyChoice = int | str | None
 """Number from 1, name, several of these separated by commas, or "all"; None for the only body."""
 
@@ -277,12 +289,10 @@ def describe_hydro(hydro: HydroCoefficients) -> list[tuple[str, str]]:
             (
                 "none"
                 if c is None
-                else (
-                    f"heave {c[2]:.5g} N/m, roll {c[3]:.5g}, pitch {c[4]:.5g} N m/rad, of buoyancy"
-                    " alone"
-                )
+                else (f"heave {c[2]:.5g} N/m, roll {c[3]:.5g}, pitch {c[4]:.5g} N m/rad")
             ),
         ),
+        *describe_contents(hydro),
         (
             "displaced volume",
             "not in the file" if hydro.volume is None else f"{hydro.volume:.6g} m3",
@@ -302,6 +312,29 @@ def describe_hydro(hydro: HydroCoefficients) -> list[tuple[str, str]]:
     ]
 
 
+def describe_contents(hydro: HydroCoefficients) -> list[tuple[str, str]]:
+    """Return labels and texts on what the matrices contain, and on the RAOs of the file."""
+    contents, rows = hydro.contents, []
+    if hydro.hydrostatic_stiffness is not None:
+        rows.append(("hydrostatics", contents.stiffness))
+    for name, matrix in contents.additional.items():
+        diagonal = " ".join(f"{value:.4g}" for value in np.diag(matrix))
+        rows.append((f"additional {name}", f"in the run, with the diagonal {diagonal} (SI)"))
+    if (errors := rao_errors(hydro)) is not None:
+        rows.append(("printed RAOs", f"recomputed from the file within {100 * errors.max():.2g} %"))
+    elif contents.motions:
+        rows.append(("printed RAOs", "not recomputed, which needs the mass and forces of the run"))
+    return rows
+
+
+def additional_matrices(
+    bodies: Sequence[HydroBody], matrices: Mapping[str, np.ndarray]
+) -> dict[str, np.ndarray]:
+    """Return those of the matrices (6 k, 6 k) of k bodies that are not zero, about the origin."""
+    motion = body_motions(bodies)
+    return {name: motion.T @ matrix @ motion for name, matrix in matrices.items() if matrix.any()}
+
+
 def hydro_problems(hydro: HydroCoefficients) -> list[str]:
     """Return what is missing or doubtful in a set of coefficients."""
     missing = (
@@ -318,6 +351,12 @@ def hydro_problems(hydro: HydroCoefficients) -> list[str]:
     )
     out = [note.text for note in hydro.notes]
     out += [text for value, text in missing if value is None]
+    if (errors := rao_errors(hydro)) is not None and errors.max() > _SAME_RAO:
+        out.append(
+            f"the RAO in {PLATFORM_DOFS[errors.argmax()]} from the file's matrices differs from the"
+            f" printed one by {100 * errors.max():.0f} %; the run may have had drag, moorings or"
+            " matrices that were not read"
+        )
     diagonal = np.diagonal(hydro.radiation_damping, axis1=1, axis2=2)
     fraction = diagonal.min(axis=0) / np.maximum(diagonal.max(axis=0), repairs.magnitude(diagonal))
     for mode in np.flatnonzero(fraction < -1e-3):

@@ -19,6 +19,7 @@ import yaml
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
+    WEIGHT_SUBTRACTED,
     choose_body,
     coefficients,
     describe_hydro,
@@ -115,6 +116,7 @@ def read_orcaflex(
         **radiation,
         **force,
         hydrostatic_stiffness=stiffness,
+        contents=WEIGHT_SUBTRACTED,
         density=density,
         gravity=STANDARD_GRAVITY,
         depth=depth,

@@ -1,4 +1,4 @@
-"""WAMIT result files .1, .2, .3 and .hst.
+"""WAMIT result files .1, .2, .3, .4 and .hst.
 
 Non-dimensional by density, gravity and a length, e^{+iωt}.
 
@@ -21,6 +21,8 @@ from fowtio.atomic import atomic_folder, write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, SeveralBodies, span
 from fowtio.formats.hydro.common import (
+    WEIGHT_SUBTRACTED,
+    WEIGHT_UNKNOWN,
     BodyChoice,
     choose_bodies,
     coefficient_table,
@@ -34,8 +36,9 @@ from fowtio.formats.hydro.common import (
 )
 from fowtio.formats.text import find_file, once_per_file, read_lines
 from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY, turn_about_z, weight_stiffness
-from model.hydro.bodies import HydroBody
+from model.hydro.bodies import HydroBody, body_motions
 from model.hydro.coefficients import HydroCoefficients, Note, tabulated
+from model.hydro.contents import PrintedMotions
 from model.hydro.repair import magnitude
 
 SUFFIXES = (".1", ".2", ".3", ".hst")
@@ -224,9 +227,40 @@ def read_wamit(
             arm = (load[1] - bodies[k].position) @ turn_about_z(bodies[k].rotation)[:3, :3]
             stiffness[own] -= weight_stiffness(load[0], arm, gravity)
         out["hydrostatic_stiffness"] = stiffness
+        out["contents"] = WEIGHT_SUBTRACTED if weight else WEIGHT_UNKNOWN
     notes = [*out.pop("notes", ()), *_doubts(out, frequency, count > 1 and point is None)]
     out |= {"density": density, "gravity": gravity, "depth": depth}
     return coefficients(path, bodies, repair=repair, notes=notes, **out)
+
+
+def read_wamit_motions(
+    path: str | Path,
+    *,
+    length: float = 1.0,
+    gravity: float = STANDARD_GRAVITY,
+    depth: float = np.inf,
+    frequency: str = "period",
+    body: BodyChoice = None,
+    point: ArrayLike | None = None,
+    rotation: ArrayLike | None = None,
+) -> PrintedMotions:
+    """Return the RAOs of one body in a .4 file; see `read_hydro` for options and errors."""
+    table = read_wamit_excitation(path, body=body)  # the layout is that of a .3 file
+    if table.force.shape[-1] > 6:
+        raise FormatError(path, None, "the RAOs of one body", "several", "Choose one body")
+    table = replace(table, period=as_period(path, table.period, frequency, length, depth, gravity))
+    return printed_motions(table, _bodies(path, 1, point, rotation, None)[0], length)
+
+
+def printed_motions(table: WamitExcitation, body: HydroBody, length: float) -> PrintedMotions:
+    """Return dimensional RAOs. WAMIT multiplies rotations by its length scale [m]."""
+    waves = table.period > 0
+    return PrintedMotions(
+        omega=2 * np.pi / table.period[waves],
+        heading=np.radians(table.heading),
+        raos=table.force[:, waves] / float(length) ** _ROTATIONS,
+        motion=body_motions([body]),
+    )
 
 
 def _bodies(path, count: int, point, rotation, volume) -> list[HydroBody]:
@@ -533,7 +567,7 @@ def write_wamit(hydro: HydroCoefficients, stem: str | Path, *, length: float = 1
     """Write coefficients as WAMIT files .1 and, where present, .3 and .hst.
 
     Period first, all 36 elements, rows -1 and 0 for the zero- and infinite-frequency added mass,
-    seven digits. The .hst does not include the weight.
+    seven digits. No weight is added to the .hst.
 
     Parameters
     ----------
@@ -616,6 +650,14 @@ def _describe_excitation(data: WamitExcitation) -> list[tuple[str, str]]:
     ]
 
 
+def _describe_motions(data: PrintedMotions) -> list[tuple[str, str]]:
+    return [
+        ("periods", f"{len(data.omega)}, {span(2 * np.pi / data.omega, 's')}"),
+        ("headings", f"{len(data.heading)}, {span(np.degrees(data.heading), 'deg')}"),
+        ("convention", "per wave amplitude, at the body's origin; rotations in rad times ULEN"),
+    ]
+
+
 def _describe_hydrostatics(data: np.ndarray) -> list[tuple[str, str]]:
     return [
         ("heave, roll, pitch", ", ".join(f"{data[k, k]:.5g}" for k in (2, 3, 4))),
@@ -660,6 +702,12 @@ WAMIT_EXCITATION = Format(
     recognises=recogniser(".2", ".3", widths=(7,), integers=(2,)),
     read=read_wamit_excitation,
     describe=_describe_excitation,
+)
+WAMIT_MOTIONS = Format(
+    name="WAMIT .4 (RAOs)",
+    recognises=recogniser(".4", widths=(7,), integers=(2,)),
+    read=read_wamit_motions,
+    describe=_describe_motions,
 )
 WAMIT_HYDROSTATICS = Format(
     name="WAMIT .hst (hydrostatic stiffness)",

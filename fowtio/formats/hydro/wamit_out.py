@@ -1,14 +1,14 @@
 """WAMIT's formatted output file .out: coefficients, excitation and hydrostatics of one run.
 
 Source of the format: WAMIT User Manual v7, section 5.1. Non-dimensional as the numeric files, with
-length scale, gravity and depth in its head. The hydrostatics include the weight (of the displaced
-mass, at the run's centre of gravity), which is taken off. Phases are whole degrees: the .3 file of
-the same run is finer.
+length scale, gravity and depth in its head. The hydrostatics include the weight of the run's mass,
+which is taken off. Phases are whole degrees: the .3 file of the same run is finer.
 """
 
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +18,10 @@ from scipy.linalg import block_diag
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
+    WEIGHT_ASSUMED,
+    WEIGHT_SUBTRACTED,
     BodyChoice,
+    additional_matrices,
     choose_bodies,
     coefficient_table,
     coefficients,
@@ -26,6 +29,7 @@ from fowtio.formats.hydro.common import (
     finite,
     hydro_problems,
     numbers_of,
+    weights_per_body,
     without_weight,
 )
 from fowtio.formats.hydro.wamit import (
@@ -35,12 +39,15 @@ from fowtio.formats.hydro.wamit import (
     dimensional_radiation,
     excitation_of,
     length_powers,
+    printed_motions,
     radiation_of,
 )
-from fowtio.formats.text import number_at, read_lines
-from model.conventions import turn_about_z
+from fowtio.formats.hydro.wamit_frc import external_matrices
+from fowtio.formats.text import find_file, number_at, read_lines
+from model.conventions import rigid_mass, turn_about_z
 from model.hydro.bodies import HydroBody
 from model.hydro.coefficients import HydroCoefficients
+from model.hydro.contents import PrintedMotions
 
 _PERIOD = re.compile(r"Wave period\s*(?:\(sec\))?\s*=\s*(\S+)")
 _SOLVED = re.compile(r"\s+-?\d+\.\d+\s+\d\d:\d\d:\d\d\s")
@@ -54,6 +61,7 @@ def read_wamit_out(
     density: float = 1025.0,
     body: BodyChoice = None,
     excitation: str = "diffraction",
+    weight: tuple | None = None,
     repair: bool = True,
 ) -> HydroCoefficients:
     """Return the coefficients of a WAMIT .out file; see `read_hydro` for the options.
@@ -70,8 +78,21 @@ def read_wamit_out(
     if data := _excitation(path, lines, blocks, excitation, body):
         out |= dimensional_excitation(path, data, out["omega"], length, density * gravity)
     if all({"volumes", "stiffness", "gravity"} <= own.keys() for own in heads):
-        parts = [_stiffness(own, length, density, gravity) for own in heads]
+        runs = [_run_matrices(Path(path), head, part, density) for part in heads]
+        weights = weights_per_body(path, weight, len(heads))
+        rows = zip(heads, runs, weights, strict=True)
+        parts = [_stiffness(*row, length, density, gravity) for row in rows]
         out["hydrostatic_stiffness"] = block_diag(*parts)
+        is_stated = weight or all("mass" in run for run in runs)
+        external = {
+            name: block_diag(*(run.get(name, np.zeros((6, 6))) for run in runs))
+            for name in ("damping", "stiffness")
+        }
+        out["contents"] = replace(
+            WEIGHT_SUBTRACTED if is_stated else WEIGHT_ASSUMED,
+            additional=additional_matrices([_body(part) for part in heads], external),
+            motions=_motions(path, lines, blocks, head, runs[0].get("mass")),
+        )
     out |= {"density": density, "gravity": gravity, "depth": head["depth"]}
     return coefficients(path, [_body(own) for own in heads], repair=repair, **out)
 
@@ -87,6 +108,10 @@ def _head(path, lines) -> dict:
         elif "Water depth:" in line:
             text = (line.split("Water depth:")[1].split() or [""])[0]
             head["depth"] = np.inf if text.lower().startswith("inf") else _value(path, k, text)
+            if match := re.search(rf"Water density:\s+{_NUMBER}", line):
+                head["density"] = number_at(path, k + 1, match[1])
+        elif match := re.search(r"I/O File\w*:\s+(\S+)", line):
+            head["control"] = match[1]
         elif "XBODY =" in line:
             values = [_value(path, k, v) for v in re.findall(r"=\s*([-+\d.EeDd]+)", line)]
             if len(values) != 4:
@@ -110,10 +135,20 @@ def _body_line(path, k: int, lines, body: dict) -> None:
     for label, name in (
         ("Volumes (VOLX,VOLY,VOLZ):", "volumes"),
         ("Center of Buoyancy (Xb,Yb,Zb):", "buoyancy"),
-        ("Center of Gravity  (Xg,Yg,Zg):", "gravity"),
     ):
         if label in line:
             body[name] = np.array(_values(path, k, line.split(label)[1], 3))
+    if "Center of Gravity  (Xg,Yg,Zg):" in line:
+        text = line.split(":")[1]
+        if len(numbers_of(path, k, text)) == 1 and "buoyancy" in body:
+            # Version 6 prints only the height for a body that floats freely, and so upright.
+            body["gravity"] = np.append(body["buoyancy"][:2], _value(path, k, text))
+        else:
+            body["gravity"] = np.array(_values(path, k, text, 3))
+    if "Radii of gyration:" in line:
+        body["radii"] = _square(path, k, lines, 3)
+    if match := re.search(r"external (mass|damping|stiffness) matrix:", line):
+        body.setdefault("external", {})[match[1]] = _square(path, k + 1, lines, 6)
     if "C(3,3),C(3,4),C(3,5):" in line:
         first = _values(path, k, line.split(":")[1], 3)
         following = [*lines[k + 1 : k + 3], "", ""]
@@ -123,6 +158,40 @@ def _body_line(path, k: int, lines, body: dict) -> None:
         c[2, 2:5], c[3, 3:6], c[4, 4:6] = first, second, third
         c[2:5, 2:5] += np.triu(c[2:5, 2:5], 1).T
         body["stiffness"] = c
+
+
+def _square(path, first: int, lines, size: int) -> np.ndarray:
+    """Return the square matrix that begins in the line with the index `first`."""
+    rows = [*lines[first : first + size], *[""] * size][:size]
+    return np.array(
+        [_values(path, k, row.split(":")[-1], size) for k, row in enumerate(rows, first)]
+    )
+
+
+def _run_matrices(path: Path, head: dict, body: dict, density: float) -> dict[str, np.ndarray]:
+    """Return mass, external damping and external stiffness (6, 6) of a body, as far as known."""
+    if "radii" in body:  # the first form of the force control file: the body floats freely
+        displaced = density * float(np.median(body["volumes"]))
+        mass = rigid_mass(displaced, body["gravity"])
+        mass[3:, 3:] = displaced * body["radii"] * np.abs(body["radii"])
+        return {"mass": mass}
+    per_density = {}
+    if head.get("density"):
+        per_density = {name: m / head["density"] for name, m in body.get("external", {}).items()}
+    control = find_file(path.parent, head.get("control", f"{path.stem}.frc"))
+    if control and len(head["bodies"]) == 1:
+        per_density = external_matrices(control, body["gravity"]) | per_density
+    return {name: density * matrix for name, matrix in per_density.items() if matrix.any()}
+
+
+def _motions(path, lines, blocks, head: dict, mass: np.ndarray | None) -> PrintedMotions | None:
+    """Return the RAOs of a run with one body."""
+    if len(head["bodies"]) > 1:
+        return None
+    table = _by_heading(path, lines, blocks, "RESPONSE AMPLITUDE OPERATORS", 1)
+    if table is None:
+        return None
+    return replace(printed_motions(table, _body(head["bodies"][0]), head["length"]), mass=mass)
 
 
 def _body(head: dict) -> HydroBody:
@@ -136,11 +205,17 @@ def _body(head: dict) -> HydroBody:
     )
 
 
-def _stiffness(head: dict, length: float, density: float, gravity: float) -> np.ndarray:
+def _stiffness(
+    head: dict, run: dict, weight: tuple | None, length: float, density: float, gravity: float
+) -> np.ndarray:
     """Return the stiffness (6, 6) of a body in its axes, without the weight."""
     total = density * gravity * length_powers(length, 2) * head["stiffness"]
-    mass = density * float(np.median(head["volumes"]))
-    return without_weight(total, mass, head["gravity"], np.zeros(3), gravity)
+    mass = run["mass"][2, 2] if "mass" in run else density * float(np.median(head["volumes"]))
+    centre = head["gravity"]
+    if weight:
+        mass = weight[0]
+        centre = (weight[1] - head["origin"]) @ turn_about_z(head["angle"])[:3, :3]
+    return without_weight(total, mass, centre, np.zeros(3), gravity)
 
 
 def _blocks(path, lines) -> list[tuple[float, int, int]]:
@@ -218,19 +293,24 @@ def _excitation(path, lines, blocks, kind: str, body) -> WamitExcitation | None:
     titles = {"diffraction": "DIFFRACTION EXCITING FORCES", "haskind": "HASKIND EXCITING FORCES"}
     if kind not in titles:
         raise FormatError(path, expected='excitation "diffraction" or "haskind"', found=kind)
-    waves = [b for b in blocks if b[0] > 0]
     for title in (titles.pop(kind), *titles.values()):
-        starts = [_section(lines, first, last, title) for _, first, last in waves]
-        if any(s is not None for s in starts):
-            break
-    else:
+        if table := _by_heading(path, lines, blocks, title, body):
+            return table
+    return None
+
+
+def _by_heading(path, lines, blocks, title: str, body) -> WamitExcitation | None:
+    """Return the forces or motions under a title; None if no period has it."""
+    waves = [b for b in blocks if b[0] > 0]
+    starts = [_section(lines, first, last, title) for _, first, last in waves]
+    if all(start is None for start in starts):
         return None
     if None in starts:
         first = waves[starts.index(None)][1]
         raise FormatError(
             path,
             first + 1,
-            expected="exciting forces of this period",
+            expected=f"{title.lower()} of this period",
             found="none",
             hint="Is the file complete?",
         )

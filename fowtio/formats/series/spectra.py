@@ -55,7 +55,7 @@ def is_frequency_table(source: str | Path | pd.DataFrame, sheet: str = "") -> bo
 
 
 def read_frequency_table(
-    source: str | Path | pd.DataFrame, recording: RecordSetup, units: Mapping[str, str]
+    source: str | Path | pd.DataFrame | Columns, recording: RecordSetup, units: Mapping[str, str]
 ) -> FrequencyTable:
     """Read the channels that `units` gives with their SI units. A column's unit tells its kind.
 
@@ -64,7 +64,7 @@ def read_frequency_table(
     FormatError
         A unit is missing, a value is missing or negative, or no column is a wanted channel.
     """
-    table = _columns(source, recording.sheet)
+    table = source if isinstance(source, Columns) else _columns(source, recording.sheet)
     omega, rows = _frequencies(table)
     short = [_SUFFIX.sub("", name) for name in table.names]
     index = {name: k for names in (short, table.names) for k, name in enumerate(names) if k}

@@ -199,34 +199,23 @@ def _causality(model: Model) -> Iterator[Finding]:
         )
 
 
-@check("hydrodyn", "another_hull", "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
-def _another_hull(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
+@check("input", "another_hull", "Check HydroFile, PotFile, WAMITULEN, PtfmVol0 and the members.")
+def _another_hull(model: Model) -> Iterator[Finding]:
     """Members that pierce the water describe the hull: volume and water-plane must be theirs."""
-    hydro = model.hydro
-    members = hydrodyn.members
-    weight = hydro.density * hydro.gravity
-    plane, volume = waterplane_area(hydro), hydro.volume or 0.0
-    displaced, _, stiffness = buoyancy(members.segments, density=1.0, gravity=1.0)
-    area = stiffness[2, 2]
-    piercing = any(m.pierces for m in members.segments)
-    if piercing and hydrodyn.potential_flow and hydro.hydrostatic_stiffness is not None:
-        turning = (hydro.hydrostatic_stiffness / weight - stiffness)[[3, 4], [3, 4]]
-        if np.abs(turning).max() > 0.03 * volume * max(draft(model), basin_scale(model)):
-            yield (
-                "The hydrostatic stiffness in roll and pitch differs from that of the members by "
-                f"{np.abs(turning).max() * weight:.3g} N m/rad."
-            )
-        for name, ours, theirs, unit in (
-            ("displaced volume", displaced, volume, "m³"),
-            ("water-plane area", area, plane, "m²"),
-        ):
-            if (
-                theirs <= 0 or abs(ours / theirs - 1) > 0.1
-            ):  # braces in or out, panels: 1 % in reference decks
-                yield (
-                    f"The {name} of the coefficients is {theirs:.5g} {unit}, that of the members "
-                    f"{ours:.5g} {unit}."
-                )
+    source, hydro = model.source, model.hydro
+    if source is None or not any(member.pierces for member in source.members.segments):
+        return
+    # The table DRAG MEMBERS may hold just the parts of the hull whose drag matters.
+    severity = INFO if source.study.parts.members else WARNING
+    displaced, _, stiffness = buoyancy(source.members.segments, density=1.0, gravity=1.0)
+    for name, of_members, of_file, unit in (
+        ("displaced volume", displaced, hydro.volume or 0.0, "m³"),
+        ("water-plane area", stiffness[2, 2], waterplane_area(hydro), "m²"),
+    ):
+        # Braces in or out, and panels, make 1 % in the reference decks.
+        if hydro.radiation_damping.any() and abs(of_members - of_file) > 0.1 * of_file:
+            text = f"The {name} of the coefficients is {of_file:.5g} {unit}, that of the members"
+            yield severity, f"{text} {of_members:.5g} {unit}."
 
 
 @check("input", "another_hull", "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")

@@ -14,6 +14,7 @@ from fowtio.alerts import counted, first_few, has_errors, notes_of
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
 from fowtio.formats.deck.account.entries import UNKNOWN, UNREAD, Entry
 from fowtio.formats.deck.account.rules import NO_EFFECT, NOT_MODELLED, USED
+from fowtio.formats.hydro.common import describe_contents
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Rows, Section
 from fowtio.results import tables
 from fowtio.results.checks import assembly_alerts, second_order_sources
@@ -93,12 +94,15 @@ def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
         "stiffness": "N/m, N, N m",
         "force": "N, N m",
         "depth": "m",
+        "metacentric_heights": "m",
         "density": "kg/m3",
         "gravity": "m/s2",
     }
     data = {
         "files": source.deck.files if source and source.deck else input_files(assembly.model),
         **{key: getattr(assembly.model, key) for key in ("depth", "density", "gravity")},
+        "metacentric_heights": assembly.model.metacentric_heights,
+        "hydrostatics": assembly.model.hydro.contents.stiffness,
         "units": units,
         "case": study_path(assembly),
         "frequencies": len(assembly.model.hydro.omega),
@@ -108,6 +112,7 @@ def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
         "operating_points": [_contributions(p) for p in assembly.points],
     }
     summary: list[Block] = [model_contents(assembly), tables.conditions(assembly)]
+    summary.append(tables.contributions(assembly, assembly.points[0]))
     details: list[Block] = []
     entries = applied_account(assembly.model, assembly.cases)
     distinct = {(entry.state, entry.module, entry.name) for entry in entries}
@@ -122,7 +127,9 @@ def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
         data["inputs"] = [entry._asdict() for entry in entries]
         summary += _input_lists(entries)
     for point in () if inputs else assembly.points:
-        details += [tables.subtracted_parts(assembly, point), tables.contributions(assembly, point)]
+        details.append(tables.subtracted_parts(assembly, point))
+        if point is not assembly.points[0]:
+            details.append(tables.contributions(assembly, point))
     title = f"{study_path(assembly)}: {origin(assembly.model)['title']}"
     return replace(_model_document(assembly, data), title=title, summary=summary, details=details)
 
@@ -181,6 +188,7 @@ def model_contents(assembly: OperatingPoints) -> Rows:
         ("deck", f"{deck.path.name}, {len(deck.files)} files" if deck else "none"),
         ("water", water),
         ("hydrodynamics", f"{omega}, {counted(headings, 'heading')}"),
+        *describe_contents(hydro),
         ("second-order waves", "; ".join(second_order_sources(model)) or "none"),
         ("drag elements", drag),
         ("moorings", lines),

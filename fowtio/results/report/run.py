@@ -210,6 +210,7 @@ def _sections(results: StudyResults, members: Sequence[MemberCheck]) -> list[Sec
     """Return the sections of the report; the workbook has the further tables."""
     loads = results.loads
     periods = [tables.natural_periods(results), tables.damping_with_drag(loads)]
+    terms = tables.contributions(results, results.points[0])
     assumptions = Bullets("Assumptions", tables.assumptions(results))
     return [
         Section("Response amplitude operators", [Figures(group="rao")]),
@@ -220,7 +221,7 @@ def _sections(results: StudyResults, members: Sequence[MemberCheck]) -> list[Sec
             [Figures(group="members"), member_table(members, _MEMBERS) if members else None],
         ),
         Section("Moorings", [tables.mooring_tensions(results, loads), cable_table(loads)]),
-        Section("Model", [_description(results), Figures(group="hull"), assumptions]),
+        Section("Model", [_description(results), terms, Figures(group="hull"), assumptions]),
         Section("Conventions and units", [Bullets("", _CONVENTIONS)]),
     ]
 

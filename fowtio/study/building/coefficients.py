@@ -62,7 +62,7 @@ def present_value(row: Coefficient, model: Model, members: Members) -> float:
     if row.value is not None or row.kind.endswith("Factor"):
         return 1.0 if row.value is None else row.value
     arrays = {
-        "AddBLin": _additional(model).damping,
+        "AddBLin": additional_terms(model).damping,
         "AddBQuad": _quadratic(model)[0][-6:, -6:],
         "Cd": np.array([member.drag.mean(axis=0) for member in members.segments]),
         "AxCd": np.array([[joint.drag] for joint in members.joints]),
@@ -96,7 +96,7 @@ def damping_fields(model: Model, rows: Sequence[Coefficient]) -> dict[str, Any]:
     )
     fields: dict[str, Any] = {}
     if linear:
-        old = _additional(model)
+        old = additional_terms(model)
         source = ", ".join(filter(None, (old.source, "table COEFFICIENTS")))
         damping = _with_diagonal(old.damping, linear, 1)
         fields["additional"] = replace(old, damping=damping, source=source)
@@ -107,7 +107,8 @@ def damping_fields(model: Model, rows: Sequence[Coefficient]) -> dict[str, Any]:
     return fields
 
 
-def _additional(model: Model) -> ConstantMatrices:
+def additional_terms(model: Model) -> ConstantMatrices:
+    """Return the additional matrices of a model, which are zero if it has none."""
     return model.additional or ConstantMatrices("additional linear terms", PLATFORM_DOFS)
 
 

@@ -25,6 +25,7 @@ from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
 from fowtio.study.building.coefficients import coefficient_problems, damping_fields, with_drag
 from fowtio.study.building.hull import study_hull
+from fowtio.study.building.hydrostatics import counted_once
 from fowtio.study.building.parts import (
     given,
     missing_inputs,
@@ -146,6 +147,7 @@ def _read(study: Study) -> Model:
     except CheckError as error:
         raise CheckError(error.alerts, study.deck or study.path) from None
 
+    model, hydro_notes = counted_once(model, study, members)
     mooring, mooring_notes = with_line_dynamics(mooring, study.options.line_dynamics)
     model = replace(model, mooring=mooring)
     _ = model.hull_loads  # all load cases and copies of the model share the reduced frame
@@ -153,6 +155,7 @@ def _read(study: Study) -> Model:
     model, qtf_notes = _with_second_order(model, study, deck)
     cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
     notes = (*case_notes, *hull_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
+    notes = (*hydro_notes, *notes)
     source = Source(
         study=study, deck=as_read, members=members, original=model, load_cases=cases, notes=notes
     )

@@ -58,6 +58,8 @@ def missing_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]
         water = {k: v for k, v in study_water(study).items() if k in hydro_options(study.hydro)}
         hydro = read_hydro(study.hydro, **water, **study.hydro_options)
         needed["HydroVolume"] = hydro.volume
+        if "stiffness" in (study.hydro_additional or ()):
+            del needed["MooringFile"]
         if "depth" in hydro_options(study.hydro) or not isfinite(hydro.depth):
             needed["WtrDpth"] = parts.depth
     for name in (name for name, value in needed.items() if value is None):

@@ -33,6 +33,7 @@ from fowtio.validation.calibration.results import Calibration, Change, FittedCoe
 from fowtio.validation.comparison import is_excited
 from fowtio.validation.decay import DOF_OF, compare_decay
 from fowtio.validation.reference.records import reference_records
+from fowtio.validation.reference.solver_raos import is_solver_file
 from fowtio.validation.study import with_use
 from model.conventions import PLATFORM_DOFS
 
@@ -179,7 +180,7 @@ def _marked(study: Study, chosen: Sequence[int]) -> Study:
 def _observation(assembly: OperatingPoints, row: Row) -> Observation | None:
     if isinstance(row, DecayReference):
         return DecayObservation(compare_decay(assembly, row))
-    if is_frequency_table(row.files[0], row.sheet):
+    if is_solver_file(row.files[0]) or is_frequency_table(row.files[0], row.sheet):
         return None
     (result,) = solve_cases(assembly, [assembly.named_case(row.case)])
     found = RecordObservation(row, reference_records(row, result), result)

@@ -1,0 +1,55 @@
+"""What a file of hydrodynamic coefficients says about the run that made it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from numpy.typing import NDArray
+
+WEIGHT = "weight"
+SPRINGS = "additional stiffness"
+ADDITIONAL = ("mass", "damping", "stiffness")
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class PrintedMotions:
+    """The response amplitude operators (RAOs) that a diffraction program has computed.
+
+    Attributes
+    ----------
+    omega, heading : (n,), (m,) array
+        [rad/s], [rad]
+    raos : (m, n, 6) array
+        At the body's point and in its axes, for a crest at the origin [m/m, rad/m].
+    motion : (6, 6) array
+        Those motions per motion of the origin.
+    mass : (6, 6) array, optional
+        Mass matrix of the run, for those motions.
+    """
+
+    omega: NDArray
+    heading: NDArray
+    raos: NDArray
+    motion: NDArray
+    mass: NDArray | None = None
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class HydroContents:
+    """The terms of a run besides buoyancy, radiation and diffraction.
+
+    Attributes
+    ----------
+    stiffness : str
+        What the hydrostatic stiffness contains and how that is known, in words.
+    may_include : str
+        WEIGHT or SPRINGS if the file does not tell whether that stiffness includes it.
+    additional : dict of str to (6, 6) array
+        The matrices that the user added to the run, about the origin, by the names ADDITIONAL.
+        The coefficients do not include them.
+    """
+
+    stiffness: str = "buoyancy alone"
+    may_include: str = ""
+    additional: dict[str, NDArray] = field(default_factory=dict)
+    motions: PrintedMotions | None = None

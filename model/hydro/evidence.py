@@ -1,0 +1,137 @@
+"""Independent values of the hydrostatic stiffness and the RAOs, against which a file is checked."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+import numpy as np
+from numpy.polynomial.polynomial import polyfit
+from numpy.typing import NDArray
+
+from model.conventions import weight_stiffness
+from model.environment.airy import wavenumber
+from model.hydro.coefficients import HydroCoefficients, excitation_at, radiation_at
+from model.hydro.contents import ADDITIONAL
+from model.hydro.interpolation import within_headings
+from model.hydro.strip.shape import MemberShape, buoyancy
+
+MEMBERS, WAVES = "the members", "the excitation in long waves"
+_ACCURACY = 0.015  # metacentric height per length scale, for the error of panels
+_SAME_HULL = 0.05  # of volume and waterplane area; braces may be missing from members or panels
+_LONG_WAVES = 0.5  # of the frequency scale; 0.32 rad/s for OC4
+
+
+class BuoyancyEstimate(NamedTuple):
+    """Stiffness of buoyancy in heave [N/m], and in roll and pitch (2,) with its error [N m/rad]."""
+
+    source: str
+    heave: float
+    tilt: NDArray
+    error: float
+
+
+def buoyancy_force(hydro: HydroCoefficients) -> float:
+    """Return ρ g V [N], which is also the stiffness in tilt per metre of metacentric height."""
+    return hydro.density * hydro.gravity * (hydro.volume or 0.0)
+
+
+def from_members(
+    hydro: HydroCoefficients, members: Sequence[MemberShape], heave: float
+) -> BuoyancyEstimate | None:
+    """Return the stiffness of members that have the hull's volume and heave stiffness [N/m].
+
+    Other members only stand for drag, and give None.
+    """
+    volume, _, stiffness = buoyancy(members, density=hydro.density, gravity=hydro.gravity)
+    if not np.allclose([volume, stiffness[2, 2]], [hydro.volume or 0.0, heave], rtol=_SAME_HULL):
+        return None
+    error = _ACCURACY * hydro.length_scale * buoyancy_force(hydro)
+    return BuoyancyEstimate(MEMBERS, stiffness[2, 2], np.diag(stiffness)[3:5], error)
+
+
+def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
+    """Return the stiffness that the excitation implies; None without suitable long waves.
+
+    A long wave lifts, tilts and accelerates the water around the hull as a whole (Newman, Marine
+    Hydrodynamics, chapter 6). At the heading 0 and the wavenumber k,
+
+        X3 = C33,   X1 = i k g (ρ V + A11),   X5 = i k (C55 + g A51),
+
+    where C is the stiffness of buoyancy alone. X5 / X1 gives C55 without k, and so without the
+    water depth of the run. The next terms grow with ω², and are removed by extrapolation.
+    """
+    if hydro.heading is None or not hydro.volume or len(hydro.omega) < 2:
+        return None
+    if hydro.members is not None and hydro.members.volume > _SAME_HULL * hydro.volume:
+        return None  # the wave loads of strip theory depend on the user's coefficients
+    count = max(2, np.count_nonzero(hydro.omega < 2.01 * hydro.omega[0]))
+    omega, added = hydro.omega[:count], hydro.added_mass[:count]
+    if omega[0] > _LONG_WAVES * hydro.frequency_scale or omega[1] > hydro.frequency_scale:
+        return None
+    k = wavenumber(omega, hydro.depth, hydro.gravity)
+
+    def limit(values: NDArray) -> float:
+        return float(polyfit(omega**2, values, 1)[0])
+
+    size = hydro.length_scale * buoyancy_force(hydro)
+    tilt, heave, error = np.full(2, np.nan), 0.0, 0.0
+    for along, about, sign in ((0, 4, 1), (1, 3, -1)):
+        share = np.cos(hydro.heading - along * np.pi / 2)
+        nearest = np.abs(share).argmax()
+        force = excitation_at(hydro, omega, hydro.heading[nearest])
+        if abs(share[nearest]) < 0.99 or not force[:, [along, about]].imag.all():
+            continue
+        mass = hydro.density * hydro.volume + added[:, along, along]
+        slope = force[:, along].imag / (hydro.gravity * mass)
+        # The force is too small if the panels leave out braces or pontoons.
+        missing = max(1 - limit(slope / (k * share[nearest])), 0.0)
+        if missing > 2 * _SAME_HULL:
+            continue
+        values = sign * (force[:, about].imag / slope - hydro.gravity * added[:, about, along])
+        tilt[about - 3], heave = limit(values), limit(force[:, 2].real)
+        error = max(error, (_ACCURACY + missing) * size + abs(limit(values) - values[0]) / 2)
+    if np.isnan(tilt).all():
+        return None
+    # A weight acts equally in roll and pitch, so one heading is enough.
+    stated = np.diag(np.asarray(hydro.hydrostatic_stiffness))[3:5]
+    tilt = np.where(np.isnan(tilt), stated + np.nanmean(tilt - stated), tilt)
+    return BuoyancyEstimate(WAVES, heave, tilt, error)
+
+
+def weight_of(mass: NDArray, gravity: float) -> NDArray:
+    """Return the stiffness (6, 6) of the weight of a rigid body with a mass matrix (6, 6)."""
+    first_moments = mass[[1, 2, 0], [5, 3, 4]]
+    return weight_stiffness(1.0, first_moments, gravity)
+
+
+def rao_errors(hydro: HydroCoefficients) -> NDArray | None:
+    """Return the mean relative difference (6,) of recomputed and printed complex RAOs.
+
+    It is None unless the file has RAOs, mass, stiffness and excitation.
+    """
+    printed, stiffness = hydro.contents.motions, hydro.hydrostatic_stiffness
+    if printed is None or printed.mass is None or stiffness is None or hydro.heading is None:
+        return None
+    free = printed.raos.any(axis=(0, 1))  # a run may hold some motions
+    if not free.any() or not within_headings(hydro.heading, printed.heading).all():
+        return None
+    to_origin = np.linalg.inv(printed.motion)
+    more_mass, more_damping, springs = (hydro.contents.additional.get(n, 0) for n in ADDITIONAL)
+    added, damping = radiation_at(hydro, printed.omega)
+    # The run takes moments about the body's point, where buoyancy and weight need not balance.
+    cross_product = to_origin[:3, 3:] @ printed.motion[3:, 3:]
+    point = cross_product[[2, 0, 1], [1, 2, 0]]
+    stiffness = stiffness + weight_stiffness(buoyancy_force(hydro), point, 1.0)
+    s = 1j * printed.omega[:, None, None]
+    water = s**2 * (added + more_mass) + s * (damping + more_damping) + stiffness + springs
+    body = s**2 * printed.mass + weight_of(printed.mass, hydro.gravity)
+    impedance = (to_origin.T @ water @ to_origin + body)[:, free][:, :, free]
+    force = excitation_at(hydro, printed.omega, printed.heading) @ to_origin
+    raos = np.zeros_like(printed.raos)
+    raos[..., free] = (np.linalg.pinv(impedance) @ force[..., free, None])[..., 0]
+
+    metres = np.repeat([1.0, hydro.length_scale], 3)
+    size = metres * np.nansum(np.abs(printed.raos), axis=(0, 1))
+    difference = metres * np.nansum(np.abs(raos - printed.raos), axis=(0, 1))
+    return difference / np.maximum(size, 0.02 * size.max())  # smaller motions are rounding noise
