@@ -149,11 +149,11 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
     assumed = [name for name in hydro_options(source) if name not in options]
     notes = [_assumption(name, getattr(hydro, name)) for name in assumed if name in _WATER]
     notes += [note.text for note in hydro.notes]
+    if "length" in assumed:
+        notes.append("length scale (ULEN) taken as 1 m, because the file does not give it")
     if hydro.contents.may_include:
         notes.append(f"hydrostatics: {hydro.contents.stiffness}")
     notes += [f"the run's additional {name} is not written" for name in hydro.contents.additional]
-    if "length" in assumed:
-        notes.append("length scale (ULEN) taken as 1 m, because the file does not give it")
     if to == "capytaine":
         return [write_capytaine(hydro, target)], notes
     length, stem = length or 1.0, wamit_stem(target)

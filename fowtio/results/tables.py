@@ -508,16 +508,32 @@ def contributions(assembly: OperatingPoints, point: OperatingPoint) -> Table:
     parts = all_parts(point.system, point.mean)
     rows = [_contribution(p, p.force - p.stiffness @ (point.mean.offset - p.point)) for p in parts]
     total = [sum(row[k] for row in rows) for k in range(1, 10)]
-    roll, pitch = assembly.model.metacentric_heights
     where = assembly.label(point)
     return Table(
         name=f"contributions_{slug(where)}",
         title=f"Contributions to the equation of motion, {where}",
         columns=_contribution_columns(),
         rows=(*rows, ("Sum", *total, "equilibrium at the mean offset")),
-        note="Matrices and moments are about the origin, and forces are at the mean offset."
-        f" Hydrostatics: {assembly.model.hydro.contents.stiffness}. The metacentric height at rest,"
-        f" without moorings, is {roll:.3g} m in roll and {pitch:.3g} m in pitch.",
+        note="Matrices and moments are about the origin, and forces are at the mean offset.",
+    )
+
+
+def mass_and_stiffness(assembly: OperatingPoints) -> Table:
+    """Return the matrices among the first point's `contributions`, with the metacentric height."""
+    point, model = assembly.points[0], assembly.model
+    table = contributions(assembly, point)
+    count = 1 + sum(kind != "force" for kind, *_ in _CONTRIBUTIONS)
+    roll, pitch = model.metacentric_heights
+    return Table(
+        name="mass_and_stiffness",
+        title=f"Mass and stiffness by source, {assembly.label(point)};"
+        f" metacentric height {pitch:.3g} m",
+        columns=table.columns[:count],
+        rows=tuple(row[:count] for row in table.rows),
+        note=f"Matrices are about the origin. Hydrostatics: {model.hydro.contents.stiffness}. The"
+        f" metacentric height is that in pitch, at rest and without moorings or tuned mass dampers;"
+        f" in roll it is {roll:.3g} m.",
+        whole=True,
     )
 
 

@@ -124,6 +124,7 @@ def validate(
     log.info(f"reading the reference of {reference.case}")
     given = reference.files if series is None else series
     sources = [given] if isinstance(given, SeriesSource) else list(given)
+    found: Validation
     if len(sources) == 1 and is_solver_file(sources[0]):
         raos = solver_columns(Path(str(sources[0])), assembly.model, prediction.case.sea.heading)
         found = compare_table(prediction, reference, raos)

@@ -112,7 +112,7 @@ def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
         "operating_points": [_contributions(p) for p in assembly.points],
     }
     summary: list[Block] = [model_contents(assembly), tables.conditions(assembly)]
-    summary.append(tables.contributions(assembly, assembly.points[0]))
+    summary.append(tables.mass_and_stiffness(assembly))
     details: list[Block] = []
     entries = applied_account(assembly.model, assembly.cases)
     distinct = {(entry.state, entry.module, entry.name) for entry in entries}
@@ -127,9 +127,7 @@ def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
         data["inputs"] = [entry._asdict() for entry in entries]
         summary += _input_lists(entries)
     for point in () if inputs else assembly.points:
-        details.append(tables.subtracted_parts(assembly, point))
-        if point is not assembly.points[0]:
-            details.append(tables.contributions(assembly, point))
+        details += [tables.subtracted_parts(assembly, point), tables.contributions(assembly, point)]
     title = f"{study_path(assembly)}: {origin(assembly.model)['title']}"
     return replace(_model_document(assembly, data), title=title, summary=summary, details=details)
 

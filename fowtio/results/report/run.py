@@ -210,7 +210,7 @@ def _sections(results: StudyResults, members: Sequence[MemberCheck]) -> list[Sec
     """Return the sections of the report; the workbook has the further tables."""
     loads = results.loads
     periods = [tables.natural_periods(results), tables.damping_with_drag(loads)]
-    terms = tables.contributions(results, results.points[0])
+    terms = tables.mass_and_stiffness(results)
     assumptions = Bullets("Assumptions", tables.assumptions(results))
     return [
         Section("Response amplitude operators", [Figures(group="rao")]),
