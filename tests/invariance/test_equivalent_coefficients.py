@@ -29,13 +29,7 @@ FLOATERS = {
     "tlp": ("scorecard/tlp_5mw/main.fst", 8600.41e3, -40.612),
     "barge": ("scorecard/barge_5mw/main.fst", 5452e3, -0.282),
 }
-# The same of the NREL 5 MW turbine on the tower of OC3, and on its land-based tower
-TURBINES = {
-    "oc4": (599.7e3, 70.4),
-    "spar": (599.7e3, 70.4),
-    "tlp": (697.5e3, 64),
-    "barge": (697.5e3, 64),
-}
+TURBINE = (599.7e3, 70.4)  # the same of the NREL 5 MW turbine on the tower of OC3
 SEA = """--- LOAD CASES ---
 Name WindSpeed Spectrum Hs Tp WaveDir
 (-) (m/s) (-) (m) (s) (deg)
@@ -52,7 +46,7 @@ class Descriptions:
         model = fowtio.build(VALIDATION / path)
         self.folder, self.hydro = folder, model.hydro
         self.moorings = mooring_state(model.mooring, np.zeros(6)).stiffness
-        masses, heights = zip(self.platform, TURBINES[name], strict=True)
+        masses, heights = zip(self.platform, TURBINE, strict=True)
         self.mass, self.height = sum(masses), np.average(heights, weights=masses)
         self.centre = np.array([0.0, 0.0, round(self.height, 2)])
         self.inputs = {"Deck": VALIDATION / path}
