@@ -526,6 +526,25 @@ def contributions(assembly: OperatingPoints, point: OperatingPoint) -> Table:
     )
 
 
+def mass_and_stiffness(assembly: OperatingPoints) -> Table:
+    """Return the matrices among the first point's `contributions`, with the metacentric height."""
+    point, model = assembly.points[0], assembly.model
+    table = contributions(assembly, point)
+    count = 1 + sum(kind != "force" for kind, *_ in _CONTRIBUTIONS)
+    roll, pitch = model.metacentric_heights
+    return Table(
+        name="mass_and_stiffness",
+        title=f"Mass and stiffness by source, {assembly.label(point)};"
+        f" metacentric height {pitch:.3g} m",
+        columns=table.columns[:count],
+        rows=tuple(row[:count] for row in table.rows),
+        note=f"Matrices are about the origin. Hydrostatics: {model.hydro.contents.stiffness}. The"
+        f" metacentric height is that in pitch, at rest and without moorings or tuned mass dampers;"
+        f" in roll it is {roll:.3g} m.",
+        whole=True,
+    )
+
+
 def subtracted_parts(assembly: OperatingPoints, point: OperatingPoint) -> Table | None:
     """Return the parts subtracted from the linearisation; None without any."""
     if not point.subtracted_parts:
