@@ -291,6 +291,8 @@ def coupled_points(
 
 def _turbine_point(model: Model, case: LoadCase, settings: Settings) -> TurbinePoint:
     if (turbine := turbine_model(model, case.operation)) is None:
+        if model.source and model.source.obstacles:
+            raise ModelError(f"{case_label(case)}: {model.source.obstacles}")
         raise ModelError(
             f"{case_label(case)}: no linearisation at {case.wind_speed:g} m/s, nor below and above "
             "it; name its files in the study's table, or use a controller or a RotorTable"

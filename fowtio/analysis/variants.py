@@ -17,6 +17,7 @@ from fowtio.analysis.operating_point import check_headings, design_points, varia
 from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine.parked import ParkedTurbine
 from fowtio.analysis.turbine.selection import turbine_model
 from fowtio.errors import ModelError
@@ -105,7 +106,7 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     if isinstance(turbine, ParkedTurbine):
         # The wind loads and the periodic loads depend on the heel of each floater.
         excluded = excluded or case.wind_speed or (case.parked or model.standstill).azimuth is None
-    elif model.aerodynamics is not None and isinstance(turbine, ControlledTurbine):
+    elif model.aerodynamics is not None and isinstance(turbine, ControlledTurbine | HeldTurbine):
         excluded = True
     damped = model.options.drag_model != "none"  # see added_damping
     return bool(settings.frequencies and model.mooring and damped and not excluded)

@@ -84,6 +84,9 @@ def init(
     files: Annotated[
         Path | None, option("folder of .lin, mooring and coefficient files; with --deck, .lin only")
     ] = None,
+    generic_controller: Annotated[
+        bool, typer.Option("--generic-controller", help="with --deck: replace its controller")
+    ] = False,
     hull: Annotated[Path | None, option("hull file (.toml): write a study of this hull")] = None,
     example_hulls: Annotated[
         bool, typer.Option("--example-hulls", help="write a hull file of each family, and no study")
@@ -124,6 +127,8 @@ def init(
         raise typer.BadParameter(
             "give only one of --study, --deck or --files, --hull and --example-hulls"
         )
+    if deck is None:
+        refuse_options(context, "generic_controller", "it needs --deck")
     if hull is not None:
         new = new_study(
             hull,
@@ -143,7 +148,9 @@ def init(
         advice = f"next: edit one of them, then    fowtio init spar --hull {hulls[0]} --depth 320"
         return Document(summary=[Verbatim("\n".join([*hulls, advice]))], data={"hulls": hulls})
     if deck is not None:
-        written, notes = write_deck_study(deck, folder, files)
+        written, notes = write_deck_study(
+            deck, folder, files, generic_controller=generic_controller
+        )
     elif files is not None:
         written, notes = write_files_study(files, folder)
     else:

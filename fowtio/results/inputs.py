@@ -22,7 +22,7 @@ def input_files(model: Model) -> list[Path]:
         if entry.deck is not None:
             deck = read_deck(entry.deck)
             files += [*deck.files, *_coefficients(deck)]
-    files += [entry.path for entry in (study.turbine, study.rotor) if entry is not None]
+    files += [entry.path for entry in (study.turbine, study.rotor) if entry and entry.path]
     files += filter(None, (study.drift_file, study.parts.mooring, study.parts.elastodyn))
     files += filter(None, (study.parts.aerodyn, study.parts.controller))
     for reference in study.references:

@@ -10,6 +10,7 @@ from fowtio.analysis.load_case import LoadCase, point_label
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.atomic import slug
 from fowtio.report.quantities import (
     LOAD_UNITS,
@@ -462,6 +463,7 @@ def statistics_table(item: LoadCaseResult) -> Table:
     turning = has_rotation(item)
     parts = _std_by_cause(item) if has_wind(item) or turning else []
     values = np.transpose([found.mean, found.std, found.maximum, found.minimum, *parts])
+    too_low = underestimated_channels(item.model, item.case.operation)
     rows = []
     for k, name in enumerate(found.names):
         unit, factor = display_unit(found.units[k])
@@ -470,7 +472,10 @@ def statistics_table(item: LoadCaseResult) -> Table:
         row[4:4] = [None, None] if at_rest(row[1], unit) else periods
         is_load = found.units[k] in LOAD_UNITS
         fatigue = float(found.exponent[k]), float(found.equivalent[k]) * factor
-        rows.append((name, channel_label(name), unit, *row, *(fatigue if is_load else [None] * 2)))
+        label = channel_label(name)
+        if name in too_low:
+            label += " (too low without blade data)"
+        rows.append((name, label, unit, *row, *(fatigue if is_load else [None] * 2)))
     headings = [f"{name} [{ROW}]" for name in ("Mean", "Std", "Expected max", "Expected min")]
     causes = ("waves", "wind and rotation" if turning else "wind") if parts else ()
     by_cause = [f"Std, {cause} [{ROW}]" for cause in causes]

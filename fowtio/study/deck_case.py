@@ -10,6 +10,7 @@ from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.inflowwind import HubWind
+from fowtio.study.turbine.obstacles import why_no_operation
 from model.environment.sea import SeaState
 from model.turbine.aero.aerodynamics import Parked
 
@@ -32,10 +33,8 @@ def deck_load_case(
         return _case(deck, sea, HubWind()), [_alert(text, effect=1.0)]
     case = _case(deck, sea, wind)
     if case.wind_speed and case.parked is None and not can_operate(case.operation):
-        text = (
-            f"The deck's wind of {wind.speed:.3g} m/s (WindType, HWindSpeed) is omitted. "
-            "Operation needs a supported controller, a RotorTable in the study, or linearisations."
-        )
+        cause = why_no_operation(deck) or "The study has no turbine data at this wind speed."
+        text = f"The deck's wind of {wind.speed:.3g} m/s (WindType, HWindSpeed) is omitted. {cause}"
         return _case(deck, sea, HubWind()), [_alert(text, effect=1.0)]
     return case, [_alert(text) for text in _differences(deck, wind)]
 

@@ -16,6 +16,7 @@ from fowtio.atomic import write_file
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.openfast.edit import relative_path
+from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.linearisation import WIND_SPEED, has_free_generator
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.text import find_file, find_paths, read_lines
@@ -23,10 +24,13 @@ from fowtio.study.deck_case import deck_load_case
 from fowtio.study.forms.writing import form_text
 from fowtio.study.load_cases import FROM_DECK, load_case_row
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry
+from fowtio.study.turbine.obstacles import why_no_operation
 from model.environment.sea import SeaState
 from model.turbine.aero.performance import operating_schedule, rotor_performance
 
 _USUAL_POWER = 0.45  # coefficient of a rotor at rated wind
+_USUAL_RATED_WIND = 11.0  # m/s
+_TIP_SPEEDS = 50.0, 130.0  # m/s; those of the reference turbines are 80 to 105
 TURBULENCE = "B"  # IEC class of load cases whose turbulence the deck does not give
 _RPM, _DEGREE = np.pi / 30, np.pi / 180
 _CUT_IN, _CUT_OUT = 4.0, 25.0  # m/s, of the wind speeds at which a rated one is looked for
@@ -43,7 +47,11 @@ _CONTROLLER_REPLACED = (
 
 
 def write_deck_study(
-    deck: str | Path, folder: str | Path, files: str | Path | None = None
+    deck: str | Path,
+    folder: str | Path,
+    files: str | Path | None = None,
+    *,
+    generic_controller: bool = False,
 ) -> tuple[Path, list[str]]:
     """Write a study file for a deck.
 
@@ -58,6 +66,8 @@ def write_deck_study(
         Folder of the study; it is made when it does not exist.
     files : str or Path, optional
         Folder of linearisation files to use.
+    generic_controller : bool
+        Replace the controller of the deck by a generic one.
 
     Returns
     -------
@@ -81,7 +91,7 @@ def write_deck_study(
     if files and not entries:
         raise FormatError(files, None, "a folder with linearisation files (.lin)", "none")
     speeds = [entry.wind_speed for entry in entries if entry.wind_speed > 0]
-    if entries and not files and model.can_operate:
+    if entries and not files and (model.can_operate or generic_controller):
         entries, on_files = (), [_CONTROLLER_KEPT]
     elif model.servodyn and any(
         e.wind_speed and not has_free_generator(e.files[0]) for e in entries
@@ -90,16 +100,23 @@ def write_deck_study(
     linearisations, tabulated = linearisation_rows(entries, folder), bool(entries and speeds)
     rotor, notes = _rotor(model)
     values: dict[str, Any] = {"deck": relative_path(model.path, folder)}
-    if rotor and tabulated:
+    if generic_controller:
+        rating, notes = _rating(model)
+        values |= rating | {"generic_controller": True, "torque_law": "constant_torque"}
+        speeds = speeds or _speeds_about_rated(model, rating["rated_power"])
+    elif rotor and tabulated:
         values["thrust_table"] = relative_path(rotor["path"], folder)
     elif rotor:
         speeds = speeds or _operating_speeds(model, rotor)
         if not model.can_operate:
             values |= rotor | {"path": relative_path(rotor["path"], folder)}
-    elif model.has_controller and not speeds:
-        speeds, notes = _speeds_about_rated(model), []
+    elif model.has_controller and model.library_controller and not speeds:
+        law = model.library_controller.controller.torque
+        speeds, notes = _speeds_about_rated(model, law.rated_power / law.efficiency), []
     elif not speeds:
         notes.append("no linearisation in wind and no rotor performance table: no wind is added")
+        if not model.can_operate:
+            notes.append(why_no_operation(model))
     sea, more, note = _sea(model)
     values |= more | {"linearisations": linearisations} if linearisations else more
     values["cases"] = _rows(model, speeds, sea, notes, tabulated=tabulated)
@@ -267,16 +284,37 @@ def _operating_speeds(deck: Deck, rotor: Mapping[str, Any]) -> list[float]:
     return sorted({float(speeds[np.argmin(np.abs(speeds - wind))]) for wind in wanted})
 
 
-def _speeds_about_rated(deck: Deck) -> list[float]:
-    """Wind speeds [m/s] below, at and above rated for a usual power coefficient."""
-    assert deck.servodyn is not None
-    assert deck.servodyn.discon is not None
-    law, radius = (
-        deck.servodyn.discon.controller.torque,
-        deck.elastodyn.structure.rotor.diameter / 2,
+def _rating(deck: Deck) -> tuple[dict[str, Any], list[str]]:
+    """Return rated power [W] and speed [rad/s] of the rotor, None if unknown, with a note."""
+    structure = deck.elastodyn.structure
+    if deck.library_controller is not None:
+        law = deck.library_controller.controller.torque
+        speed, torque, source = law.rated_speed, law.rated_torque, "the deck's controller"
+    elif deck.servodyn is not None:
+        servo = read_input(deck.servodyn.path)
+        speed = servo.number("VS_RtGnSp", 0.0) * _RPM / structure.drivetrain.gear_ratio
+        torque = servo.number("VS_RtTq", 0.0) * structure.drivetrain.gear_ratio
+        source = "ServoDyn's VS_RtTq and VS_RtGnSp"
+    else:
+        speed, torque, source = 0.0, 0.0, ""
+    # Inputs that a deck does not use often hold placeholders, such as 9999.9.
+    tip_speed = speed * structure.rotor.diameter / 2
+    if not (torque > 0 and _TIP_SPEEDS[0] < tip_speed < _TIP_SPEEDS[1]):
+        note = "the deck does not state its rating; give RotorPower and RatedSpeed in the study"
+        return {"rated_power": None, "rated_speed": None}, [note]
+    power = torque * speed / structure.drivetrain.efficiency
+    note = (
+        f"RotorPower {power / 1e6:.4g} MW and RatedSpeed {speed / _RPM:.4g} rpm of the generic"
+        f" controller follow from {source}; check them"
     )
+    return {"rated_power": _rounded(power, 1.0), "rated_speed": _rounded(speed, _RPM)}, [note]
+
+
+def _speeds_about_rated(deck: Deck, power: float | None) -> list[float]:
+    """Wind speeds [m/s] below, at and above that of a rated power [W], for a usual rotor."""
+    radius = deck.elastodyn.structure.rotor.diameter / 2
     disk = deck.air_density / 2 * np.pi * radius**2
-    rated = np.cbrt(law.rated_power / law.efficiency / (_USUAL_POWER * disk))
+    rated = np.cbrt(power / (_USUAL_POWER * disk)) if power else _USUAL_RATED_WIND
     return [round(2 * float(ratio * rated)) / 2 for ratio in (0.7, 1.0, 1.5)]
 
 

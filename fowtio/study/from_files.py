@@ -11,12 +11,14 @@ from typing import Any
 
 from fowtio.atomic import slug, write_file
 from fowtio.errors import FormatError, FowtioError
+from fowtio.formats.deck.aerodyn import is_aerodyn, read_aerodyn
 from fowtio.formats.deck.turbine.elastodyn import ELASTODYN
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.read import HYDRO_FORMATS
 from fowtio.formats.hydro.wamit import WAMIT_RADIATION
 from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.edit import relative_path
+from fowtio.formats.openfast.input import OPENFAST_INPUT, read_input
 from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.output import OPENFAST_OUT
 from fowtio.formats.registry import recognise
@@ -57,9 +59,13 @@ def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, l
         study = Study(path=path, title="", hydro=hydro, parts=parts, linearisations=entries)
         return {problem.text.split()[0]: problem.text for problem in missing_inputs(study, files)}
 
-    if (needed := missing()).keys() & {"EDFile", "TowerHt", "LINEARISATIONS"}:
+    inputs = (file for file, kind in formats.items() if kind is OPENFAST_INPUT)
+    aerodyn = [file for file in inputs if is_aerodyn(read_input(file))]
+    needed = missing()
+    if aerodyn or needed.keys() & {"EDFile", "TowerHt", "LINEARISATIONS"}:
         found["elastodyn"] = _chosen("EDFile", formats, (ELASTODYN,), notes)
         needed = missing()
+    found["aerodyn"] = _blade_data(aerodyn, found.get("elastodyn"), notes)
     in_wind = [entry.files[0] for entry in entries if entry.wind_speed != 0]
     if in_wind and all(map(has_free_generator, in_wind)):
         found["controller"] = _chosen("ControllerFile", formats, (DISCON,), notes)
@@ -98,6 +104,22 @@ def _chosen(
     others = f"; not used: {', '.join(map(str, paths[1:]))}" if paths[1:] else ""
     notes.append(f"{name}: {paths[0]}, {formats[paths[0]].name}{others}")
     return paths[0].with_suffix("") if formats[paths[0]] is WAMIT_RADIATION else paths[0]
+
+
+def _blade_data(paths: list[Path], elastodyn: Path | None, notes: list[str]) -> Path | None:
+    """Return the first of AeroDyn's files that can be read, and note why others are not used."""
+    if elastodyn is None:
+        notes += [f"to use the blade data in {path}, name AeroFile and EDFile" for path in paths]
+        return None
+    for path in paths:
+        try:
+            read_aerodyn(path, elastodyn)
+        except FormatError as error:
+            notes.append(f"AeroFile: {path} is not used: {error}")
+        else:
+            notes.append(f"AeroFile: {path}, blades and aerofoils")
+            return path
+    return None
 
 
 def _text(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, fields, replace
 from math import dist
 from pathlib import Path
 from typing import Any
@@ -13,7 +13,7 @@ from fowtio.study.forms.form import Contents, FormTable, Value, entries, entry, 
 from fowtio.study.forms.kinds import FILE, FLAG, LENGTH, TEXT, Kind, choice, number, numbers
 from model.conventions import PLATFORM_DOFS
 from model.hydro.strip.members import FaceDrag, Joint, Members, StripMember
-from model.turbine.control.schedule import TORQUE_LAWS
+from model.turbine.control.schedule import TORQUE_LAWS, RotorSchedule
 
 
 def vector(size: int, unit: str) -> Kind:
@@ -159,10 +159,19 @@ class Parts:
         "EDFile", FILE, "ElastoDyn file of the turbine, for a study without a deck", None
     )
     aerodyn: Path | None = entry(
-        "AeroFile", FILE, "AeroDyn file with blades and aerofoils; it needs EDFile", None
+        "AeroFile", FILE, "blades and aerofoils of AeroDyn 13, 14 or 15; it needs EDFile", None
+    )
+    yaw_stiffness: float | None = entry(
+        "YawSpr", number(above=0), "stiffness of the yaw bearing in N m/rad, as in ServoDyn", None
+    )
+    yaw_damping: float | None = entry(
+        "YawDamp", _COEFFICIENT, "damping of the yaw bearing in N m s/rad, as in ServoDyn", None
     )
     controller: Path | None = entry(
         "ControllerFile", FILE, "ROSCO's DISCON.IN; it closes the loop with linearisations", None
+    )
+    generic_controller: bool = entry(
+        "GenericController", FLAG, "derive a controller from RotorPower and RatedSpeed", False
     )
     members: Members | None = None
     coefficients: tuple[Coefficient, ...] = ()
@@ -173,9 +182,13 @@ class Parts:
         items: list[Value | FormTable] = [*entries(Parts), MEMBERS]
         if any(c.value is not None for c in self.coefficients):
             items.append(COEFFICIENTS)
-        return [
-            label(i) for i in items if getattr(self, i.key) is not None and i.key != "tower_tube"
-        ]
+        values = {label(i): getattr(self, i.key) for i in items if i.key != "tower_tube"}
+        return [name for name, value in values.items() if value is not None and value is not False]
+
+    @property
+    def has_controller(self) -> bool:
+        """Whether the study gives a controller, which then replaces that of a deck."""
+        return self.controller is not None or self.generic_controller
 
 
 MEMBERS = FormTable(
@@ -276,9 +289,11 @@ _OMEGA, _GAIN = number("rad/s", above=0), number("deg/(m/s)")
 
 @dataclass(frozen=True, kw_only=True)
 class RotorEntry:
-    """Rotor performance table of a study, and how the turbine is operated, in SI."""
+    """How the turbine is operated, in SI, with a rotor table or by the generic controller."""
 
-    path: Path = entry("RotorTable", FILE, "rotor performance table, in place of linearisations")
+    path: Path | None = entry(
+        "RotorTable", FILE, "rotor performance table, in place of linearisations"
+    )
     rated_power: float = entry("RotorPower", _MEGAWATT, "rated power of the rotor")
     rated_speed: float = entry("RatedSpeed", _RPM, "rated rotor speed")
     minimum_speed: float = entry("MinSpeed", _RPM, "minimum rotor speed", 0.0)
@@ -288,36 +303,45 @@ class RotorEntry:
     torque_law: str = entry(
         "TorqueLaw", choice(tuple(TORQUE_LAWS)), "generator torque above rated", "constant_power"
     )
-    loop_frequency: float = entry(
-        "SpeedLoopFreq", _OMEGA, "natural frequency of the speed control", 0.2
+    loop_frequency: float | None = entry(
+        "SpeedLoopFreq", _OMEGA, "natural frequency of the speed control; RotorTable: 0.2", None
     )
-    loop_damping: float = entry(
-        "SpeedLoopDamp", number(above=0), "damping ratio of the speed control", 0.7
+    loop_damping: float | None = entry(
+        "SpeedLoopDamp", number(above=0), "its damping ratio; RotorTable: 0.7", None
     )
-    platform_feedback: float = entry(
-        "FloatGain", _GAIN, "blade pitch per velocity of the nacelle", 0.0
+    platform_feedback: float | None = entry(
+        "FloatGain", _GAIN, "blade pitch per velocity of the nacelle; RotorTable: 0", None
     )
+
+    @property
+    def schedule(self) -> RotorSchedule:
+        """The steady operation, with the defaults of a rotor table for what is not given."""
+        values = {item.name: getattr(self, item.name) for item in fields(RotorSchedule)}
+        return RotorSchedule(**{name: value for name, value in values.items() if value is not None})
 
 
 ROTOR = entries(RotorEntry, optional=True)
 
 
-def rotor_entry(contents: Contents) -> RotorEntry | None:
+def rotor_entry(contents: Contents, *, generic: bool = False) -> RotorEntry | None:
     """Rotor table of a study; problems are added to its contents.
 
     Parameters
     ----------
     contents : Contents
         With the values `ROTOR`.
+    generic : bool
+        Whether the generic controller needs these values, even without a table.
 
     Returns
     -------
     RotorEntry or None
-        None when the study names no rotor table.
+        None when the study needs none.
     """
-    if contents["path"] is None:
+    if contents["path"] is None and not generic:
         return None
+    user = "GenericController" if generic else "RotorTable"
     for value in ROTOR[1:3]:
         if contents[value.key] is None and contents.sound(value.key):
-            contents.problem(value.key, f"{value.name} is missing; the RotorTable needs it")
+            contents.problem(value.key, f"{value.name} is missing; the {user} needs it")
     return contents.make(RotorEntry)

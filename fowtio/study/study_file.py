@@ -59,6 +59,7 @@ from fowtio.study.parts import (
     rotor_entry,
 )
 from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, read_references
+from fowtio.study.turbine.obstacles import why_no_operation
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.settings import DEL_METHODS, MINIMUM_COUNTS, Settings
@@ -394,8 +395,8 @@ class Study:
         speeds = {e.wind_speed for e in self.linearisations}
         if self.turbine is not None:
             speeds |= set(self.turbine.table.wind_speed.tolist())
-        elif _free_generator(self.linearisations) and _can_operate(
-            self.deck, self.parts.controller
+        elif _free_generator(self.linearisations) and not _obstacles(
+            self.deck, self.parts.has_controller
         ):
             return ()
         return tuple(sorted(s for s in speeds if s > 0))
@@ -533,7 +534,8 @@ def load(path: str | Path) -> Study:
     farm = read_layout(contents)
     linearisations = _linearisations(contents)
     references, decays = read_references(contents)
-    cases, rotor = parse_load_cases(contents, contents["deck"]), rotor_entry(contents)
+    cases = parse_load_cases(contents, contents["deck"])
+    rotor = rotor_entry(contents, generic=bool(contents["generic_controller"]))
     geometry, members = read_geometry(contents), read_members(contents)
     coefficients = contents.rows("coefficients", Coefficient)
     hydro_options = _hydro_options(contents)
@@ -541,13 +543,16 @@ def load(path: str | Path) -> Study:
     _check_references(contents, [s.name for s in cases])
     if rotor is None:
         _check_wind_speeds(contents, cases, linearisations)
-    elif contents["turbine"] is not None:
+    elif rotor.path and contents["turbine"] is not None:
         text = "TurbineFile and RotorTable both give the turbine in wind; name one of them"
         contents.problem("path", text)
-    if contents["aerodyn"] and not contents["elastodyn"]:
-        text = "AeroFile needs EDFile, which gives the rotor's geometry; a Deck names its own"
+    if contents["aerodyn"] and contents["deck"]:
+        text = "Deck and AeroFile both give the blades; name the file in the deck instead"
         contents.problem("aerodyn", text)
-    if contents["controller"] and (rotor or contents["turbine"]):
+    if contents["generic_controller"] and (contents["controller"] or contents["turbine"]):
+        text = "GenericController excludes ControllerFile and TurbineFile; remove one"
+        contents.problem("generic_controller", text)
+    elif contents["controller"] and (rotor or contents["turbine"]):
         text = "ControllerFile would have no effect beside RotorTable or TurbineFile; remove one"
         contents.problem("controller", text)
     contents.raise_problems()
@@ -612,12 +617,14 @@ def _check_references(contents: Contents, cases: Sequence[str]) -> None:
             contents.problem("references", text, row["line"])
 
 
-def _can_operate(deck: Path | None, controller: Path | None) -> bool:
-    """Whether a deck gives the turbine in any wind, with a controller or at a fixed speed."""
+def _obstacles(deck: Path | None, has_controller: bool) -> str:
+    """Return why no deck gives the turbine in any wind; empty if one does."""
+    if deck is None:
+        return "Name linearisation files, or EDFile with ControllerFile, or a Deck."
     try:
-        return deck is not None and (controller is not None or read_deck(deck).can_operate)
+        return "" if has_controller else why_no_operation(read_deck(deck))
     except FormatError:
-        return True  # `build` reports the error of the deck, which the load cases must not hide
+        return ""  # `build` reports the error of the deck, which the load cases must not hide
 
 
 def _free_generator(linearisations: Sequence[LinearisationEntry]) -> bool:
@@ -635,9 +642,11 @@ def _check_wind_speeds(
     speeds = [row["wind_speed"] for row in contents["linearisations"] if row["wind_speed"] > 0]
     table = contents["turbine"].table if contents["turbine"] else None
     own = (not speeds or _free_generator(linearisations)) and table is None
+    obstacles = ""
     if own and any(s.wind_speed for s in cases) and contents.sound("deck", "controller"):
         by_table = not speeds and contents["controller"] and contents["elastodyn"]
-        if by_table or _can_operate(contents["deck"], contents["controller"]):
+        obstacles = _obstacles(contents["deck"], bool(contents["controller"]))
+        if by_table or not obstacles:
             return
     for case in cases:
         speed = case.wind_speed
@@ -649,9 +658,7 @@ def _check_wind_speeds(
         elif speeds:
             reason = f"the linearisations are at {min(speeds):g} to {max(speeds):g} m/s"
         else:
-            reason = (
-                "the study has no linearisation in wind, no TurbineFile and no RotorTable, and its "
-                "deck no controller of ROSCO with a rotor table"
-            )
+            reason = f"the study has no linearisation in wind. {obstacles}".rstrip(". ")
+            obstacles = ""  # the first load case says it for all
         text = f"load case {case.name!r} has a wind speed of {speed:g} m/s; {reason}"
         contents.problem("cases", text, case.line)

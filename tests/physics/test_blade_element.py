@@ -5,7 +5,6 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.formats.deck.aerodyn import read_aerodynamics
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from model.turbine.aero.blade_element import (
@@ -24,7 +23,7 @@ ANGLE = np.radians(np.arange(-720, 721) / 4)
 @pytest.fixture(scope="module")
 def rotor(oc4_folder):
     deck = read_deck(oc4_folder / "input" / "operating.fst")
-    return read_aerodynamics(deck).blade_elements(deck.elastodyn.structure.rotor)
+    return deck.read_aerodynamics().blade_elements(deck.elastodyn.structure.rotor)
 
 
 def test_thrust_is_that_of_openfast(rotor):

@@ -9,7 +9,6 @@ import fowtio
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import operating_points
 from fowtio.errors import ModelError
-from fowtio.formats.deck.aerodyn import read_aerodynamics
 from fowtio.formats.deck.deck import read_deck
 from fowtio.results.checks.equilibrium import _rotor_damping
 from model.dynamics.settings import Settings
@@ -51,7 +50,7 @@ def structure(oc4):
 def nrel(oc4_folder):
     """Structure, blade sections and tower drag of the NREL 5 MW turbine."""
     deck = read_deck(oc4_folder / "input" / "operating.fst")
-    air = read_aerodynamics(deck)
+    air = deck.read_aerodynamics()
     return deck.elastodyn.structure, air.blade, air.tower
 
 

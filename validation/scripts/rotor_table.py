@@ -13,7 +13,6 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.atomic import write_file
-from fowtio.formats.deck.aerodyn import read_aerodynamics
 from fowtio.formats.deck.deck import read_deck
 from model.turbine.aero.blade_element import blade_performance
 from model.turbine.aero.performance import RotorPerformance
@@ -58,7 +57,7 @@ if __name__ == "__main__":
     given = parser.parse_args()
     deck = read_deck(given.deck)
     found = blade_performance(
-        read_aerodynamics(deck).blade_elements(deck.elastodyn.structure.rotor),
+        deck.read_aerodynamics().blade_elements(deck.elastodyn.structure.rotor),
         rotor_speed=1.0,
         tip_speed_ratio=np.arange(2.0, 15.1, 0.5),
         pitch=np.radians(np.arange(-5.0, 31.0)),

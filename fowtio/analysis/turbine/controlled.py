@@ -11,6 +11,7 @@ import numpy as np
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.aeroelastic import WIND_FREQUENCIES, Position, aeroelastic_turbine
+from fowtio.analysis.turbine.held import held_note, held_point
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind, wind_grid
@@ -128,24 +129,12 @@ class ControlledTurbine:
             raise OperatingPointError(performance.source, speed, error) from None
         if self.uses_blades(model):
             held = {"rotor_speed": rotor.rotor_speed, "blade_pitch": rotor.pitch}
-            return self._at_fixed_speed(model, operation, settings, held, {})
+            return held_point(model, operation, settings, held, self.inflow)
         matrices = operating_turbine(model.structure, model.tower_modes, rotor)
         if model.aerodynamics is not None and (tower := model.aerodynamics.tower) is not None:
             matrices = with_tower_drag(matrices, model.structure, tower, model.air_density)
-        note = _held(Path(performance.source).name, speed, rotor.rotor_speed, rotor.pitch)
+        note = held_note(Path(performance.source).name, speed, rotor.rotor_speed, rotor.pitch)
         return TurbinePoint(matrices=matrices, notes=(note,))
-
-    def _at_fixed_speed(
-        self, model: Model, operation: Operation, settings: Settings, held: Position, at: Position
-    ) -> TurbinePoint:
-        turbine = aeroelastic_turbine(
-            model, operation, settings, {**at, **held}, inflow=self.inflow
-        )
-        note = _held("blades and aerofoils of AeroDyn", operation.wind_speed, **held)
-        displaced = partial(self._at_fixed_speed, model, operation, settings, held)
-        return TurbinePoint(
-            matrices=turbine.matrices, notes=(note,), mounted=turbine, displaced=displaced
-        )
 
     def rotor(self, model: Model) -> ControlledRotor:
         """Return rotor, drivetrain and controller for a closed-loop simulation."""
@@ -184,14 +173,6 @@ class ControlledTurbine:
         if performance is None:
             raise ModelError("the operating rotor needs AeroDyn's blade data or a rotor table")
         return performance_through(performance, self.linearised) if self.linearised else performance
-
-
-def _held(source: str, wind_speed: float, rotor_speed: float, blade_pitch: float) -> str:
-    """Return the note on a turbine in open loop."""
-    return (
-        f"turbine at {wind_speed:g} m/s from {source} at {rotor_speed * 30 / np.pi:.2f} rpm, "
-        f"pitch {np.degrees(blade_pitch):.2f} deg, speed and pitch held"
-    )
 
 
 def _rigid_performance(model: Model) -> RotorPerformance:

@@ -7,6 +7,7 @@ from dataclasses import replace
 from fowtio.analysis.load_case import SAME_SPEED, Operation
 from fowtio.analysis.model import Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine.parked import ParkedTurbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine.turbulence import in_turbulence, with_gradients, with_yaw_error
@@ -16,6 +17,12 @@ from model.environment.rotor_wind import RotorSensitivity
 from model.turbine.control.response import mounted_response
 from model.turbine.structure.interface import MatrixTurbine
 from model.turbine.structure.turbine import mounted
+
+# In the scorecard's studies without blade data, a DEL of each is 24 to 66 % below OpenFAST's.
+_NEED_BLADES = (
+    *("PtfmRoll", "TTDspSS", "NcIMUTAxs", "NcIMUTAys", "NcIMUTAzs"),
+    *("TwrBsFxt", "TwrBsFyt", "TwrBsFzt", "TwrBsMxt", "YawBrMxp"),
+)
 
 
 def turbine_model(model: Model, operation: Operation) -> TurbineModel | None:
@@ -40,7 +47,13 @@ def is_aeroelastic(model: Model, operation: Operation) -> bool:
     turbine = turbine_model(model, operation)
     if isinstance(turbine, ControlledTurbine):
         return turbine.uses_blades(model)
-    return isinstance(turbine, ParkedTurbine) and not model.equivalent_structure
+    return isinstance(turbine, ParkedTurbine | HeldTurbine) and not model.equivalent_structure
+
+
+def underestimated_channels(model: Model, operation: Operation) -> tuple[str, ...]:
+    """Return the channels that vary too little in turbulence if a model has no blade data."""
+    turbulent = operation.parked is None and operation.wind_speed > 0 and operation.turbulence
+    return _NEED_BLADES if turbulent and model.aerodynamics is None else ()
 
 
 def mounted_on_floater(model: Model, operation: Operation, point: TurbinePoint) -> TurbinePoint:

@@ -38,6 +38,8 @@ from model.turbine.structure.channels import CYCLIC_ROWS
 VERSIONS = ("2.0", "3.0")
 CONTROLLERS = ("deck", "none")
 
+_SUBSTITUTES = ("generic_controller", "baseline_controller", "no_blade_data")
+
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Exported:
@@ -155,9 +157,12 @@ def export_fmu(
         *stability_alerts(*(space.a for space in linearised.linear)),
         *omission_alerts(assembly.model, result, linearised.groups),
     ]
-    doubts = concerning(all_alerts(assembly.model, [result]), [result.case.name])
+    of_model = all_alerts(assembly.model, [result])
+    doubts = concerning(of_model, [result.case.name])
     alerts = tuple(by_severity([*doubts, *omitted]))
-    description = _describe(linearised, path, model_exchange, omitted)
+    # Whoever receives only the FMU must learn that its rotor is not quite that of the turbine.
+    substitutes = [alert for alert in of_model if alert.code in _SUBSTITUTES]
+    description = _describe(linearised, path, model_exchange, [*substitutes, *omitted])
     files = {}
     with atomic_folder(path.parent) as temporary:
         for version in versions:

@@ -7,36 +7,52 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError
-from fowtio.formats.deck.aerofoils import polar_columns, polar_table, unsteady_aerofoils
-from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.aerodyn14 import aerodyn14_aerodynamics, is_aerodyn14, keyword
+from fowtio.formats.deck.aerofoils import (
+    POLAR_ANGLES,
+    polar_columns,
+    polar_table,
+    resampled_polar,
+    unsteady_aerofoils,
+)
 from fowtio.formats.openfast.input import InputFile, read_input
 from model.turbine.aero.aerodynamics import Aerodynamics
-from model.turbine.aero.blade_element import BladeSections, WakeModel
+from model.turbine.aero.blade_element import PITT_PETERS, BladeSections, WakeModel
 from model.turbine.aero.dynamic_inflow import DynamicInflow
 from model.turbine.aero.tower import TowerDrag, TowerInfluence
 
-_SOUND_SPEED = 335.0  # m/s
-_PITT_PETERS = 15 * np.pi / 32
-_ANGLE = np.radians(np.arange(-720, 721) / 4)  # to which all polars are brought
+SOUND_SPEED = 335.0  # m/s
 
 
-def read_aerodynamics(deck: Deck) -> Aerodynamics:
-    """Return the blade sections, wake model and tower drag (if TwrAero is set) of a deck.
+def read_aerodyn(path: Path, elastodyn: Path, sound_speed: float = SOUND_SPEED) -> Aerodynamics:
+    """Return the blade sections, wake model and tower drag in a file of AeroDyn 13, 14 or 15.
+
+    ElastoDyn's file gives the hub radius. `sound_speed` [m/s] applies unless AeroDyn has its own.
 
     Raises
     ------
     FormatError
         AeroDyn's files are missing or cannot be used.
     """
-    hub_radius = read_input(deck.elastodyn.path).number("HubRad")
-    sound_speed = read_input(deck.path).number("SpdSound", _SOUND_SPEED)
-    return aerodynamics_of(_aerodyn(deck), hub_radius, sound_speed)
+    return aerodynamics_of(read_input(path), read_input(elastodyn).number("HubRad"), sound_speed)
+
+
+def is_aerodyn(source: InputFile) -> bool:
+    """Return whether a file is the primary input of any version of AeroDyn."""
+    return is_aerodyn14(source) or source.has("ADBlFile(1)")
+
+
+def air_density_of(source: InputFile, default: float) -> float:
+    """Return the density [kg/m³] in AeroDyn's file. Early files call it Rho."""
+    return source.number("AirDens", source.number("Rho", default))
 
 
 def aerodynamics_of(
-    source: InputFile, hub_radius: float, sound_speed: float = _SOUND_SPEED
+    source: InputFile, hub_radius: float, sound_speed: float = SOUND_SPEED
 ) -> Aerodynamics:
     """Return the aerodynamics of AeroDyn's file, given the hub radius [m]; raise FormatError."""
+    if is_aerodyn14(source):
+        return aerodyn14_aerodynamics(source, hub_radius, sound_speed)
     blade = _blade(source, hub_radius)
     if not 0 <= hub_radius <= blade.radius[0]:
         found = f"{hub_radius:g} and {blade.radius[0] - hub_radius:g} m"
@@ -62,8 +78,8 @@ def _skew_factor(source: InputFile) -> float:
     """Return Pitt and Peters' factor, or 0. Before OpenFAST 4 their model is SkewMod 2."""
     if source.has("Skew_Mod"):
         skewed = source.integer("Skew_Mod") == 1 and source.integer("SkewRedistr_Mod", 1) == 1
-        return skewed * source.number("SkewRedistrFactor", _PITT_PETERS)
-    return (source.integer("SkewMod", 0) == 2) * source.number("SkewModFactor", _PITT_PETERS)
+        return skewed * source.number("SkewRedistrFactor", PITT_PETERS)
+    return (source.integer("SkewMod", 0) == 2) * source.number("SkewModFactor", PITT_PETERS)
 
 
 def _tower_influence(source: InputFile) -> TowerInfluence | None:
@@ -84,29 +100,18 @@ def _tower(source: InputFile) -> TowerDrag:
     )
 
 
-def read_dynamic_inflow(deck: Deck) -> DynamicInflow | None:
-    """Return the `dynamic_inflow_of` a deck."""
-    try:
-        source = _aerodyn(deck)
-    except FormatError:  # the account reports a missing file
-        return None
-    return dynamic_inflow_of(source)
-
-
 def dynamic_inflow_of(source: InputFile) -> DynamicInflow | None:
     """Return the delay of the wake in AeroDyn's file; None for a wake in equilibrium.
 
     AeroDyn up to OpenFAST 3 asks for it with WakeMod 2 or 12, later versions with DBEMT_Mod alone.
     """
+    if is_aerodyn14(source):
+        return DynamicInflow() if keyword(source, "InfModel") == "DYNIN" else None
     model = source.integer("DBEMT_Mod", 0)
     old, new = source.integer("WakeMod", 2), source.integer("Wake_Mod", 1)
     if model <= 0 or old % 10 != 2 or new == 0:
         return None
     return DynamicInflow(time_constant=None if model == 2 else source.positive("tau1_const"))
-
-
-def _aerodyn(deck: Deck) -> InputFile:
-    return read_input(read_input(deck.path).file("AeroFile"))
 
 
 def _blade(source: InputFile, hub: float) -> BladeSections:
@@ -121,20 +126,14 @@ def _blade(source: InputFile, hub: float) -> BladeSections:
             found=f"{section.min() + 1} to {section.max() + 1}",
         )
     columns = polar_columns(source)
-    lift, drag = np.array([_polar(path, columns) for path in names]).transpose(1, 0, 2)
+    lift, drag = np.stack([resampled_polar(*polar_table(path, columns)) for path in names], axis=1)
     return BladeSections(
         radius=hub + blade.numbers("BlSpn"),
         chord=blade.numbers("BlChord"),
         twist=np.radians(blade.numbers("BlTwist")),
-        angle=_ANGLE,
+        angle=POLAR_ANGLES,
         lift=lift[section],
         drag=drag[section],
         prebend=blade.numbers("BlCrvAC"),
         curve_angle=np.radians(blade.numbers("BlCrvAng")),
     )
-
-
-def _polar(path: Path, columns: tuple[int, ...]) -> np.ndarray:
-    """Lift and drag coefficient (2, a) at `_ANGLE`, of the first table of an airfoil file."""
-    angle, lift, drag = polar_table(path, columns)
-    return np.stack([np.interp(_ANGLE, angle, c) for c in (lift, drag)])

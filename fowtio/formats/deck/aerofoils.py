@@ -21,6 +21,8 @@ from model.turbine.aero.unsteady import (
     UnsteadyAerofoils,
 )
 
+POLAR_ANGLES = np.radians(np.arange(-720, 721) / 4)  # to which all polars are brought
+
 _COLUMNS = ("InCol_Alfa", "InCol_Cl", "InCol_Cd")
 _NEAREST_MODEL = {1: MINNEMA_PIERCE, 7: OYE, 8: HGM_VORTEX}  # original, Boeing-Vertol, HGMV360
 
@@ -54,6 +56,11 @@ def polar_table(path: Path, columns: tuple[int, ...]) -> np.ndarray:
             raise FormatError(path, line, expected="angle, lift and drag", found=text) from None
     angle, lift, drag = np.array(rows).T
     return np.stack([np.radians(angle), lift, drag])
+
+
+def resampled_polar(angle: np.ndarray, lift: np.ndarray, drag: np.ndarray) -> np.ndarray:
+    """Return lift and drag coefficient (2, a) at `POLAR_ANGLES`, given them at angles [rad]."""
+    return np.stack([np.interp(POLAR_ANGLES, angle, values) for values in (lift, drag)])
 
 
 def unsteady_aerofoils(
@@ -108,6 +115,13 @@ def aerofoil_constants(path: Path, model: int, columns: tuple[int, ...]) -> dict
         "slope": source.number(*slope) * (not constant),
         "zero_lift_angle": _angle(source, "alpha0", zero_lift_angle),
         "zero_lift_drag": zero_lift_drag,
+        **lag_constants(source),
+    }
+
+
+def lag_constants(source: InputFile) -> dict[str, Any]:
+    """Return those `aerofoil_constants` whose defaults do not depend on the polar."""
+    return {
         "wake_gains": (source.number("A1", 0.3), source.number("A2", 0.7)),
         "wake_rates": (_positive(source, "b1", 0.14), _positive(source, "b2", 0.53)),
         "pressure_lag": _positive(source, "T_p", 1.7),

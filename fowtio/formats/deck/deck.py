@@ -11,6 +11,7 @@ import numpy as np
 
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.deck.account.entries import Entry, account, omissions
+from fowtio.formats.deck.aerodyn import SOUND_SPEED, air_density_of, read_aerodyn
 from fowtio.formats.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
 from fowtio.formats.deck.inflowwind import INFLOWWIND, HubWind, InflowWind, read_inflowwind
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY, TOWER
@@ -24,6 +25,7 @@ from fowtio.formats.format import Format
 from fowtio.formats.mooring.feamooring import feamooring_mooring, read_feamooring
 from fowtio.formats.mooring.map import map_mooring, read_map
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
+from fowtio.formats.openfast.discon import Discon
 from fowtio.formats.openfast.input import InputFile, gives, misplaced, read_input
 from fowtio.formats.recording import recording
 from model.conventions import weight_stiffness
@@ -35,6 +37,7 @@ from model.hydro.strip.inertia import inertia_elements
 from model.hydro.strip.members import ballast_slices, growth_slices
 from model.mooring.system import MooringSystem
 from model.reuse import cached_property
+from model.turbine.aero.aerodynamics import Aerodynamics
 from model.turbine.structure.turbine import YawBearing
 from model.values import changed
 
@@ -77,8 +80,8 @@ class Deck:
         None on land.
     servodyn : ServoDyn or None
         None without ServoDyn or its file.
-    blades : Path or None
-        AeroDyn's file of the blades, None when it does not exist.
+    aerodyn, blades : Path or None
+        AeroDyn's primary file, and the blade file of AeroDyn 15; None if it does not exist.
     notes : tuple of Problem
         What was noticed, assumed or simplified while reading.
     misplaced : tuple of Problem
@@ -101,6 +104,7 @@ class Deck:
     inflow: InflowWind | None
     servodyn: ServoDyn | None
     aerodynamics: bool
+    aerodyn: Path | None
     blades: Path | None
     files: tuple[Path, ...]
     notes: tuple[Problem, ...] = ()
@@ -150,12 +154,33 @@ class Deck:
             stiffness=servo.number("YawSpr", 0.0), damping=servo.number("YawDamp", 0.0)
         )
 
+    def read_aerodynamics(self) -> Aerodynamics:
+        """Return the blade sections, wake model and tower drag; raise FormatError."""
+        primary = read_input(self.path)
+        sound_speed = primary.number("SpdSound", SOUND_SPEED)
+        return read_aerodyn(primary.file("AeroFile"), self.elastodyn.path, sound_speed)
+
+    @cached_property
+    def blade_error(self) -> str:
+        """Why AeroDyn's blade data cannot be read; empty if they can."""
+        try:
+            self.read_aerodynamics()
+        except FormatError as error:
+            return str(error)
+        return ""
+
+    @property
+    def needs_no_library(self) -> bool:
+        """Whether the rotor turns at a fixed speed, or with the simple variable-speed control."""
+        state = self.condition.state
+        return state == "fixed speed" or (self.has_torque_curve and state == "operating")
+
     @property
     def can_operate(self) -> bool:
         """Whether the deck alone gives the operating turbine, controlled or at a fixed speed."""
-        state = self.condition.state
-        simple = state == "fixed speed" or (self.has_torque_curve and state == "operating")
-        return self.has_controller or (simple and self.aerodynamics and self.blades is not None)
+        if self.has_controller:
+            return True
+        return self.needs_no_library and self.aerodynamics and not self.blade_error
 
     @property
     def has_drag(self) -> bool:
@@ -166,15 +191,20 @@ class Deck:
         return bool(len(elements) or np.any(self.hydrodyn.quadratic_damping))
 
     @property
+    def library_controller(self) -> Discon | None:
+        """ROSCO, or a published controller if the rotor is that of the NREL 5 MW turbine."""
+        if self.servodyn is None:
+            return None
+        is_5mw = abs(self.elastodyn.structure.rotor.diameter / 126.0 - 1) <= 0.01
+        return self.servodyn.discon if is_5mw or not self.servodyn.names_baseline else None
+
+    @property
     def has_controller(self) -> bool:
         """Whether the deck gives a readable controller, and a rotor by blades or a table."""
-        discon = self.servodyn.discon if self.servodyn is not None else None
-        if self.servodyn is None or discon is None or not self.aerodynamics:
+        discon = self.library_controller
+        if discon is None or not self.aerodynamics:
             return False
-        published = discon.path == self.servodyn.path  # for the NREL 5 MW turbine alone
-        if published and abs(self.elastodyn.structure.rotor.diameter / 126.0 - 1) > 0.01:
-            return False
-        return discon.performance_file is not None or self.blades is not None
+        return discon.performance_file is not None or not self.blade_error
 
     @property
     def has_torque_curve(self) -> bool:
@@ -298,6 +328,7 @@ def read_deck(path: str | Path) -> Deck:
         inflow=inflow,
         servodyn=servodyn,
         aerodynamics=primary.integer("CompAero", 0) != 0,
+        aerodyn=primary.optional_file("AeroFile"),
         blades=_blades(primary),
         files=tuple(dict.fromkeys(f for f in files if f)),
         notes=tuple(dict.fromkeys([*notes, *(n for m in modules if m for n in m.notes)])),
@@ -318,7 +349,7 @@ def _air_density(primary: InputFile) -> float:
     """Return AeroDyn's air density or, if that is DEFAULT, the primary file's."""
     density = primary.number("AirDens", 1.225)
     path = primary.optional_file("AeroFile") if primary.integer("CompAero", 0) else None
-    return read_input(path).number("AirDens", density) if path else density
+    return air_density_of(read_input(path), density) if path else density
 
 
 def _blades(primary: InputFile) -> Path | None:

@@ -9,6 +9,7 @@ import numpy as np
 
 from fowtio.alerts import ATTENTION, FAILED, PASSED, SIGNS, VERDICTS, Verdict, has_errors
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
 from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life
 from fowtio.lifetime.fatigue.results import LifetimeLoads
@@ -20,6 +21,7 @@ from model.loads.lifetime import Damage
 from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET
 
 NO_LIMIT = "no limit"
+NO_BLADE_DATA = "no blade data"
 ASSUMED = "strength assumed"
 
 
@@ -85,7 +87,8 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     yield _motion("Offset", OFFSET, limits.offset_limit, valid, doubt)
     yield _motion("Heel", HEEL, limits.heel_limit, valid, doubt)
     acceleration = limits.acceleration_limit
-    yield _motion("Nacelle acceleration", NACELLE_ACCELERATION, acceleration, valid, doubt)
+    of_nacelle = doubt or (NO_BLADE_DATA if _lacks_rotor_loads(valid) else "")
+    yield _motion("Nacelle acceleration", NACELLE_ACCELERATION, acceleration, valid, of_nacelle)
     yield _air_gap(limits.air_gap_limit, valid, doubt)
 
 
@@ -179,7 +182,14 @@ def _tower_fatigue(study: LifetimeLoads) -> Criterion:
     row = _life("Tower fatigue life", study, study.tower, study.settings.design_factor)
     if not row.doubt and study.missing_resonance:
         return replace(row, doubt="no tower resonance")
+    if not row.doubt and _lacks_rotor_loads(study.loads.take(lambda case: case.hours > 0)):
+        return replace(row, doubt=NO_BLADE_DATA)
     return row
+
+
+def _lacks_rotor_loads(loads: LoadTable) -> bool:
+    """Return whether side-side moment and nacelle acceleration are too low in a load case."""
+    return any(underestimated_channels(loads.model, case.operation) for case in loads.cases)
 
 
 def _line_fatigue(study: LifetimeLoads) -> Criterion:

@@ -8,6 +8,7 @@ from fowtio.alerts import INFO, WARNING, Alert, first_few
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_model, turbine_table
 from fowtio.formats.deck.account.entries import UNKNOWN, UNREAD, Entry
 from fowtio.formats.deck.account.rules import NO_EFFECT, NOT_MODELLED, PARTS, ROTOR_MODES, USED
@@ -106,7 +107,7 @@ def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
     waves = any(sea.kind != "still" for sea in case.seas)
     structure = turbine_table(model, case.operation) is None
     wind = structure and case.wind_speed > 0
-    operation = isinstance(turbine, ControlledTurbine)
+    operation = isinstance(turbine, ControlledTurbine | HeldTurbine)
     rotor = operation and source.original.closed_loop
     second_order = waves and study.drift_file is None and study.options.wave_drift == "full"
     elastic = is_aeroelastic(model, case.operation)
@@ -129,7 +130,7 @@ def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
         "sum frequencies": second_order and source.original.sum_forces is not None,
         "mooring": model.mooring is not None,
         "line dynamics": model.mooring is not None and model.mooring.dynamics is not None,
-        "aerodynamics": (own or wind) and not (operation and study.rotor),
+        "aerodynamics": (own or wind) and not (operation and study.rotor and study.rotor.path),
         "wind": wind,
         "operation": operation,
         "closed loop": rotor,

@@ -4,12 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from fowtio.alerts import INFO
+from fowtio.alerts import INFO, WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.turbine.selection import turbine_model
+from fowtio.analysis.turbine.held import HeldTurbine
+from fowtio.analysis.turbine.selection import turbine_model, underestimated_channels
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
+from fowtio.formats.deck.turbine.baseline_control import is_ambiguous
 from fowtio.results.checks.registry import Finding, check
+from fowtio.study.turbine.generic import GENERIC
+from fowtio.study.turbine.obstacles import why_not_rosco
+from model.turbine.control.controller import RotorController
 
 _SIMULATE = "Simulate the load case in the time domain (fowtio openfast)."
 TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
@@ -35,7 +40,7 @@ def _blade_length(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 )
 def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """In turbulence, a controller changes the variation of the thrust by tens of per cent."""
-    if not isinstance(turbine_model(model, point.operation), TabulatedTurbine):
+    if not isinstance(turbine_model(model, point.operation), TabulatedTurbine | HeldTurbine):
         return
     held = "Rotor speed and blade pitch are held at the values of the turbine's matrices"
     if point.wind is not None and point.turbine.rotor_speed:
@@ -45,6 +50,54 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         )
     elif point.turbine.rotor_speed:
         yield INFO, f"{held}.", ""
+
+
+@check("point", "no_blade_data", "Name AeroDyn's file (AeroFile), with EDFile or in the deck.")
+def _no_blade_data(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    if channels := underestimated_channels(model, point.operation):
+        yield (
+            "Without blade data, the rotor lacks its periodic loads and a part of its turbulent "
+            "loads. The DELs of side-side and vertical loads and of the nacelle's accelerations "
+            f"can be too low by two thirds ({', '.join(channels)}), and the others by a quarter."
+        )
+
+
+def _acting_controller(model: Model, point: OperatingPoint) -> str:
+    """Return the source of the controller in an operating point; empty in open loop."""
+    turbine = turbine_model(model, point.operation)
+    if turbine and turbine.uses_controller and isinstance(model.controller, RotorController):
+        return model.controller.source
+    return ""
+
+
+@check("point", "generic_controller", "Check its stability margins with fowtio tune.")
+def _generic_controller(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    if _acting_controller(model, point) == GENERIC:
+        yield (
+            "The turbine has a generic controller (GenericController). With its real controller, "
+            "rotor speed, platform pitch and tower loads can differ by tens of per cent."
+        )
+
+
+@check(
+    "point",
+    "baseline_controller",
+    "If the library is another one, correct DLL_InFile, or give ControllerFile or "
+    "GenericController in a study.",
+)
+def _baseline_controller(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """The library is known by its name only, and the name DISCON says little."""
+    servodyn = model.source.deck.servodyn if model.source and model.source.deck else None
+    if servodyn is None or servodyn.discon is None or not servodyn.names_baseline:
+        return
+    library = servodyn.discon.controller.source
+    if _acting_controller(model, point) != library:
+        return
+    text = f"The library {library} is taken to be the baseline controller of the NREL 5 MW turbine"
+    if is_ambiguous(library):
+        yield WARNING, f"{text} with its gains for land, because {why_not_rosco(servodyn)}."
+    else:
+        yield INFO, f"{text} with the gains that were published under this name."
 
 
 @check("point", "turbulent_wake", _SIMULATE)

@@ -14,6 +14,7 @@ from fowtio.alerts import counted, has_errors, notes_of, plausibility
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.members import member_stresses
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.errors import require_type
 from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
 from fowtio.formats.results import write_netcdf
@@ -322,6 +323,7 @@ def _data(results: StudyResults) -> dict:
 def load_case_data(item: LoadCaseResult) -> dict[str, Any]:
     """Return the mean position and the statistics of one load case."""
     point, found = item.point, item.statistics
+    too_low = underestimated_channels(item.model, item.case.operation)
     offset = point.mean_offset
     for signal, channel in zip(ROTOR_SIGNALS, ROTOR_CHANNELS, strict=True):
         if signal in offset:
@@ -330,6 +332,7 @@ def load_case_data(item: LoadCaseResult) -> dict[str, Any]:
         "wind_speed": item.case.wind_speed,
         "mean_offset": offset,
         "statistics": found.by_channel(),
+        "underestimated_channels": [name for name in found.names if name in too_low],
         "resultants": item.resultants.by_channel(),
         "drag_iterations": item.response.iterations,
     }

@@ -13,6 +13,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model, ModelOptions
 from fowtio.errors import CaseError, CheckError, Problem
 from fowtio.formats.deck.account.entries import Entry, account, file_account, omissions
+from fowtio.formats.deck.account.rules import NO_EFFECT
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.qtf import (
     NoSecondOrderFile,
@@ -55,8 +56,9 @@ from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.contributions import additional_contribution
 from model.turbine.structure.dampers import Damper
 from model.turbine.structure.tower import TOWER_MODES
-from model.turbine.structure.turbine import TurbineStructure
+from model.turbine.structure.turbine import TurbineStructure, YawBearing
 
+_CONTROLLER_INPUTS = ("pcmode", "vscontrl", "vs_", "dll_filename", "dll_infile")
 _SLOW_FORCES = "difference-frequency wave forces, which drive offset and slow drift"
 _FAST_FORCES = "sum-frequency wave forces, which excite tower modes and tendons"
 
@@ -97,15 +99,21 @@ def with_coefficients(model: Model, study: Study) -> Model:
 def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
     """Return the account of the files that a model was read from."""
     deck, mooring = source.deck, source.study.parts.mooring
-    entries = account("main", deck.path, record, has_controller=deck.has_controller) if deck else ()
+    of_study = given(YawSpr=source.study.parts.yaw_stiffness)
+    entries: tuple[Entry, ...] = ()
+    if deck is not None:
+        entries = account(
+            "main", deck.path, record, has_controller=deck.has_controller, of_study=of_study
+        )
     if deck is None and (elastodyn := source.study.parts.elastodyn):
-        entries = account("elastodyn", elastodyn, record)
+        entries = account("elastodyn", elastodyn, record, of_study=of_study)
     if aerodyn := source.study.parts.aerodyn:
         entries += account("aerodyn", aerodyn, record)
     entries += tuple(e for e in _of_linearised_decks(source, record) if e not in entries)
+    if source.study.parts.has_controller:
+        entries = tuple(_without_controller(entries))
     if controller := source.study.parts.controller:
-        kept = (entry for entry in entries if entry.module != "rosco")
-        entries = (*kept, *account("rosco", controller, record))
+        entries += account("rosco", controller, record)
     if mooring is None:
         return entries
     kept = (entry for entry in entries if entry.module not in ("map", "moordyn", "feamooring"))
@@ -113,6 +121,15 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
         *(entry for entry in kept if entry.part != "mooring"),
         *file_account(mooring, mooring_format(mooring), record),
     )
+
+
+def _without_controller(entries: Sequence[Entry]) -> Iterator[Entry]:
+    """Yield the entries of a deck whose controller the study replaces."""
+    for entry in entries:
+        if entry.module == "servodyn" and entry.name.lower().startswith(_CONTROLLER_INPUTS):
+            yield entry._replace(state=NO_EFFECT, effect="The study gives the controller.")
+        elif entry.module != "rosco":
+            yield entry
 
 
 def _of_linearised_decks(source: Source, record: Recording) -> dict[Entry, None]:
@@ -181,7 +198,9 @@ def _load_cases(
 
 def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Model:
     """Return a model of the structure and other `values`, over which the study has priority."""
+    bearing = given(stiffness=study.parts.yaw_stiffness, damping=study.parts.yaw_damping)
     of_study = given(
+        yaw_bearing=replace(values.get("yaw_bearing", YawBearing()), **bearing),
         additional=study_additional(study, values.get("additional")),
         quadratic_damping=study.parts.quadratic_damping,
         quadratic_motion=None if study.parts.quadratic_damping is None else np.eye(6),

@@ -64,6 +64,14 @@ def missing_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]
         value = STUDY_FILE.items()[name.lower()]
         assert isinstance(value, Value)
         yield Problem(f"{name} is missing: {value.description}", study.path)
+    has_structure = parts.elastodyn or any(entry.deck for entry in study.linearisations)
+    if parts.aerodyn and not has_structure:
+        text = (
+            "EDFile is missing: AeroFile needs the structure of blades and tower. The primary file"
+            " of FAST v7 is not read; copy its values into ElastoDyn's files, such as those that"
+            " fowtio init writes"
+        )
+        yield Problem(text, study.path)
     yield from missing_turbine_inputs(study, files)
 
 

@@ -11,6 +11,7 @@ from fowtio.analysis.model import Model
 from fowtio.formats.deck.account.entries import Entry
 from fowtio.formats.deck.deck import Deck
 from fowtio.study.study_file import Study
+from fowtio.study.turbine.obstacles import why_no_operation
 from model.describe import brief_repr
 from model.hydro.strip.members import Members
 
@@ -44,6 +45,12 @@ class Source:
     inputs: tuple[Entry, ...] = ()
 
     __repr__ = brief_repr
+
+    @property
+    def obstacles(self) -> str:
+        """Why the deck cannot operate in wind; empty if it can, or the study gives the turbine."""
+        operates = self.original.controller is not None or self.original.wind_speeds
+        return "" if operates or self.deck is None else why_no_operation(self.deck)
 
     @property
     def mooring_path(self) -> Path | None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import fields, replace
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -15,18 +15,14 @@ from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import CaseError, FormatError, ModelError, Problem
-from fowtio.formats.deck.aerodyn import (
-    aerodynamics_of,
-    dynamic_inflow_of,
-    read_aerodynamics,
-    read_dynamic_inflow,
-)
 from fowtio.formats.deck.deck import Deck, read_deck
-from fowtio.formats.deck.turbine.controller import deck_controller
+from fowtio.formats.deck.turbine.controller import deck_controller, with_generator
 from fowtio.formats.openfast.discon import read_discon, read_parameters
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.study.study_file import Study
+from fowtio.study.turbine.blade_data import dynamic_inflow, held_turbine, with_blade_data
+from fowtio.study.turbine.generic import generic_controller
 from fowtio.study.turbine.lin_deck import (
     deck_alerts,
     model_parts,
@@ -35,8 +31,8 @@ from fowtio.study.turbine.lin_deck import (
 )
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside
 from fowtio.study.turbine.linearised import Candidates, LinearisedTurbine
+from fowtio.study.turbine.obstacles import why_no_operation
 from fowtio.study.turbine.structure import KnownTurbine, tower_alerts
-from model.turbine.aero.dynamic_inflow import DynamicInflow
 from model.turbine.aero.performance import spinning_inertia
 from model.turbine.control.controller import RotorController
 from model.turbine.control.schedule import RotorSchedule
@@ -54,22 +50,16 @@ def with_turbine(
     """Return a model with the turbine of a study, and notes on what could not be read."""
     if study.thrust_table:
         model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
-    if study.rotor is not None:
+    if study.rotor and study.rotor.path:
         study.require_deck("a RotorTable")
-    notes = list[str | Alert]()
-    try:
-        model = replace(model, aerodynamics=read_aerodynamics(deck) if deck else None)
-    except FormatError as error:
-        if (deck and deck.aerodynamics) or any(case.parked for case in study.cases):
-            notes.append(f"AeroDyn's blades and tower are not used: {error}")
-    if study.parts.aerodyn and study.parts.elastodyn:
-        model = _with_blade_data(model, study.parts.aerodyn, study.parts.elastodyn)
+    model, notes = with_blade_data(model, study, deck, known, files)
     controller, table = _controller(study, deck)
-    closed_loop = isinstance(controller, RotorController)
+    closed_loop = isinstance(controller, RotorController) or study.parts.generic_controller
     points, rotors = _linearised(model, study, deck, known, files, closed_loop)
-    # The points are sorted by wind speed, so those that have a rotor are the last.
-    in_loop = points[len(points) - len(rotors) :]
-    tables = [points[: len(points) - len(rotors)]]
+    # The points are sorted by wind speed. A controller or blade data take over those in wind.
+    calm = sum(row.entry.wind_speed == 0 for row in files)
+    in_wind = points[calm:] if closed_loop or study.parts.aerodyn else []
+    tables = [points[: len(points) - len(in_wind)]]
     if study.turbine is not None:
         tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
     tabulated = tuple(TabulatedTurbine.of(model, points) for points in tables if points)
@@ -78,9 +68,15 @@ def with_turbine(
         model = replace(model, dofs=(*deck.elastodyn.dofs, *elastic))
     elif deck is None and study.dofs is None and points:
         model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, points)))
+    if model.aerodynamics is not None:
+        notes += [note for point in in_wind for note in point.notes if isinstance(note, Alert)]
+    if controller is None and in_wind:
+        notes.append("with AeroFile, the linearisations in wind give only rotor speed and pitch")
+        held = held_turbine(study, files[calm:], in_wind)
+        return replace(model, turbines=(*tabulated, held)), notes
     if controller is None:
         if deck is not None and deck.aerodynamics and not tabulated:
-            notes.append("the turbine cannot operate in wind; see fowtio init --deck")
+            notes.append(why_no_operation(deck))
         return replace(model, turbines=tabulated), notes
     if model.equivalent_structure:
         model = replace(model, drivetrain=_drivetrain(study, rotors))
@@ -89,33 +85,27 @@ def with_turbine(
         table=read_rotor_table(table) if table else None,
         loads=study.options.rotor_loads if closed_loop or study.rotor is None else "table",
         linearised=tuple(rotor.derivatives(ratio) for rotor in rotors),
-        inflow=_dynamic_inflow(study, deck),
+        inflow=dynamic_inflow(study, deck),
         control_step=_control_step(deck) if deck else ControlledTurbine.control_step,
     )
     if model.aerodynamics is None and rotors:
-        pairs = zip(in_loop, rotors, strict=True)
+        pairs = zip(in_wind, rotors, strict=True)
         remainders = [replace(point, matrices=rotor.remainder(ratio)) for point, rotor in pairs]
         controlled = replace(controlled, remainder=TabulatedTurbine.of(model, remainders))
-    else:
-        notes += [note for point in in_loop for note in point.notes if isinstance(note, Alert)]
-    if study.rotor and isinstance(controller, RotorSchedule) and GENERATOR in model.dofs:
-        controller = controlled.tuned(model, controller)
+    if study.rotor and isinstance(controller, RotorSchedule):
+        frees_generator = GENERATOR in model.dofs
         model = replace(model, dofs=tuple(dof for dof in model.dofs if dof != GENERATOR))
+        if study.parts.generic_controller:
+            controller, targets = generic_controller(model, controlled, study.rotor)
+            controller = with_generator(controller, deck.servodyn if deck else None)
+            notes.append(targets)
+        elif frees_generator:
+            controller = controlled.tuned(model, controller)
     if study.parts.controller and table:
         notes.append(f"the rotor performance table of the controller is {table}")
     notes += _inertia_alerts(model, rotors)
     turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
     return replace(model, turbines=turbines, controller=controller), notes
-
-
-def _with_blade_data(model: Model, aerodyn: Path, elastodyn: Path) -> Model:
-    """Return a model with the blades, the tower drag and the air of AeroDyn's file."""
-    source = read_input(aerodyn)
-    return replace(
-        model,
-        aerodynamics=aerodynamics_of(source, read_input(elastodyn).number("HubRad")),
-        air_density=source.number("AirDens", model.air_density),
-    )
 
 
 def _linearised(
@@ -236,7 +226,13 @@ def _controller(
             name = read_parameters(path).text("PerfFileName", "none")
             hint = "Put the table beside this file, or correct PerfFileName"
             raise FormatError(path, None, "the rotor performance table", f"no file {name}", hint)
-        return discon.controller, discon.performance_file
+        controller = with_generator(discon.controller, deck.servodyn if deck else None)
+        return controller, discon.performance_file
+    if study.rotor and study.parts.generic_controller:
+        if not (study.rotor.path or study.parts.aerodyn or (deck and not deck.blade_error)):
+            cause = deck.blade_error if deck else "AeroFile is missing"
+            raise ModelError(f"{study.path}: GenericController needs blade data; {cause}")
+        return study.rotor.schedule, study.rotor.path
     if deck is None:
         return None, None
     servodyn = None if study.wind_speeds else deck.servodyn
@@ -258,14 +254,4 @@ def _controller(
         return deck_controller(servodyn, condition, ratio), table
     if servodyn and deck.has_torque_curve and GENERATOR not in (study.dofs or ()):
         return deck_controller(servodyn, condition, ratio), study.rotor.path
-    values = {item.name: getattr(study.rotor, item.name) for item in fields(RotorSchedule)}
-    return RotorSchedule(**values), study.rotor.path
-
-
-def _dynamic_inflow(study: Study, deck: Deck | None) -> DynamicInflow | None:
-    wanted = study.options.inflow
-    if wanted == "deck" and study.parts.aerodyn:
-        return dynamic_inflow_of(read_input(study.parts.aerodyn))
-    if wanted == "deck" and deck is not None:
-        return read_dynamic_inflow(deck)
-    return None if wanted == "equilibrium" else DynamicInflow()
+    return study.rotor.schedule, study.rotor.path

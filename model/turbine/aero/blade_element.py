@@ -22,6 +22,8 @@ from numpy.typing import ArrayLike, NDArray
 from model.conventions import freeze
 from model.turbine.aero.performance import RotorPerformance
 
+PITT_PETERS = 15 * np.pi / 32  # their `WakeModel.skew_factor`
+
 _HALVINGS, _SECANTS = 6, 5  # steps towards the inflow angle: less than 1e-6 rad are left
 _MINIMUM_LOSS = 1e-4  # where the loss factor vanishes
 _EDGE = 1e-6  # rad, distance from inflow angles at which the balance is singular

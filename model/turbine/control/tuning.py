@@ -18,6 +18,10 @@ from model.turbine.control.simulation import ControlledRotor
 
 _CUT_OUT = 25.0  # m/s at full scale
 _FEEDBACK_WIND = 1.05  # of the rated wind speed; the floating feedback is tuned there
+_BELOW_PLATFORM = 0.6  # of the pitch frequency; a faster speed loop undamps the platform pitch
+_HIGHEST_FREQUENCY = 0.25  # rad/s at full scale
+_USUAL_DAMPING = 1.6
+_DECAY_RESERVE = 1.64  # ζ ω over `natural_decay`, so that the proportional gain keeps its sign
 
 
 class GenericTuning:
@@ -92,6 +96,15 @@ class GenericTuning:
         # With ω = 1 and ζ = 0, the gains are Q_Ω / Q_θ and J / Q_θ, and the decay is -Q_Ω / 2J.
         proportional, integral = self.schedule(1.0, 0.0)
         return float(np.max(-proportional / integral) / 2)
+
+    def usual_frequency(self, platform_pitch: float) -> float:
+        """Return ω [rad/s] for a platform with this natural frequency; 0 if it cannot pitch."""
+        highest = _HIGHEST_FREQUENCY / self.rotor.time_scale
+        return min(_BELOW_PLATFORM * platform_pitch or highest, highest)
+
+    def usual_damping(self, frequency: float) -> float:
+        """Return ζ for a speed loop with this natural frequency [rad/s]."""
+        return max(_USUAL_DAMPING, _DECAY_RESERVE * self.natural_decay / frequency)
 
     def floating_gain(self, hub_height: float) -> float:
         """Return the gain of `MotionFeedback` that keeps the torque constant as the hub moves."""

@@ -24,7 +24,7 @@ GROSS_ERROR = 15.0  # per cent; a larger error should come with a warning
 STATISTICS = (*TOLERANCES, "maximum", "minimum")
 HOLDS, FAILS, MISSING = "holds", "fails", "missing"
 STUDY = "study.fowt"
-WITHOUT_DECK = "files.fowt"  # beside a STUDY, whose floater and references it shares
+WITHOUT_DECK = "files*.fowt"  # beside a STUDY, whose floater and references they share
 _RESOLUTION = 1e-5  # of |mean| + 1 in SI units; a smaller σ is rounding in single precision
 _NOISE = 0.2  # per cent of a statistic; allows for rounding in iterations on other processors
 
@@ -60,13 +60,16 @@ def find_studies(folder: Path) -> dict[str, Study]:
     named = {}
     for file in (*files, *folder.glob(f"*/{WITHOUT_DECK}")):
         floater = file.resolve().parent.name
-        named[{STUDY: floater, WITHOUT_DECK: f"{floater}_files"}.get(file.name, file.stem)] = file
+        if file.match(WITHOUT_DECK):
+            named[f"{floater}_{file.stem}"] = file
+        else:
+            named[floater if file.name == STUDY else file.stem] = file
     return {name: load(named[name]) for name in sorted(named)}
 
 
 def score_study(name: str, study: Study) -> list[CaseScore]:
     """Analyse a study as `fowtio run` does, and score each of its load cases."""
-    simulated = load(study.path.with_name(STUDY)) if study.path.name == WITHOUT_DECK else study
+    simulated = load(study.path.with_name(STUDY)) if study.path.match(WITHOUT_DECK) else study
     references = [read_reference(simulated, case) for case in study.cases]
     try:
         results = run_study(study)

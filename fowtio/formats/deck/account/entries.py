@@ -24,6 +24,7 @@ from fowtio.formats.deck.account.rules import (
     input_table,
     key,
 )
+from fowtio.formats.deck.aerodyn14 import is_aerodyn14
 from fowtio.formats.deck.turbine.elastodyn import blade_mass
 from fowtio.formats.format import Format
 from fowtio.formats.mooring.feamooring import FEAMOORING
@@ -89,7 +90,12 @@ class Entry(NamedTuple):
 
 
 def account(
-    module: str, path: Path, record: Recording | None = None, *, has_controller: bool = True
+    module: str,
+    path: Path,
+    record: Recording | None = None,
+    *,
+    has_controller: bool = True,
+    of_study: Mapping[str, float] | None = None,
 ) -> tuple[Entry, ...]:
     """Return the entries of a file and of the active files that it names.
 
@@ -99,13 +105,16 @@ def account(
         Name of the table for the file, such as "main" or "moordyn".
     record : Recording, optional
         Without it, inputs that the tables call used are assumed to be read.
+    of_study : mapping, optional
+        Inputs that a study gives. In conditions, they replace those of the files.
 
     Raises
     ------
     FormatError
         The file itself cannot be read. Errors in the files that it names are left to the readers.
     """
-    deck = _Deck({}, record, has_controller)
+    values = {key(name): value for name, value in (of_study or {}).items()}
+    deck = _Deck({}, record, has_controller, values)
     deck.open(module, path)
     entries = [entry for file in deck.files.values() for entry in file.entries()]
     switches = omissions(entries)
@@ -145,8 +154,11 @@ class _Deck:
     files: dict[tuple[str, Path], _File]
     record: Recording | None
     has_controller: bool
+    of_study: Mapping[str, float]
 
     def open(self, module: str, path: Path) -> None:
+        if module == "aerodyn" and is_aerodyn14(read_input(path)):
+            module = "aerodyn14"
         if (module, path) in self.files:
             return
         names = self.record.names[path] if self.record else {}
@@ -284,6 +296,8 @@ class _Scope(dict[str, object]):
             return FUNCTIONS[name]
         if (name := key(name)) in item.row:
             return _value([item.row[name]])
+        if name in file.deck.of_study:
+            return file.deck.of_study[name]
         files = (file, *file.deck.files.values())
         return next((other.values[name] for other in files if name in other.values), 0.0)
 
@@ -319,6 +333,7 @@ def _attachment(file: _File, item: Item) -> str | None:
 SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
     "x": lambda file, item: _value(item.values),
     "exists": lambda file, item: bool(file.linked(item)),
+    "aerodyn14": lambda file, item: any(is_aerodyn14(read_input(p)) for p in file.linked(item)),
     "differs": lambda file, item: len(_of_blades(file, item, read_bytes)) > 1,
     "other_stiffness": lambda file, item: len(_of_blades(file, item, _elastic_values)) > 1,
     "imbalance": lambda file, item: np.ptp(np.log([*_of_blades(file, item, _static_moment)])),

@@ -8,11 +8,12 @@ from pathlib import Path
 from typing import NamedTuple
 
 from fowtio.formats.deck.account.rules import key
+from fowtio.formats.deck.aerodyn14 import element_table
 from fowtio.formats.mooring.common import MooringFile
 from fowtio.formats.mooring.map import read_map
 from fowtio.formats.mooring.moordyn import read_moordyn
 from fowtio.formats.openfast.discon import parameters_of_lines
-from fowtio.formats.openfast.input import is_comment, is_rule, named_value, tokens
+from fowtio.formats.openfast.input import is_comment, is_rule, named_value, read_input, tokens
 from fowtio.formats.openfast.syntax import (
     CHANNEL_LIST,
     ends_channels,
@@ -56,6 +57,13 @@ def file_items(module: str, path: Path, names: Mapping[int, Sequence[str]]) -> l
             (i for i, line in enumerate(lines, 1) if "numalf" in line.lower().split()[:2]), 0
         )
         return list(_named_items(lines[:end], names, first=1))
+    if module == "aerodyn14":  # its table has no line of units by which to recognise it
+        source = read_input(path)
+        table = element_table(source)
+        items = list(_named_items(lines[: source.line("BldNodes")], names, first=3))
+        for line in table.numbers_of_lines:
+            items += _cells(table.columns, tokens(lines[line - 1]), line)
+        return items
     return list(_named_items(lines, names, first=3))
 
 

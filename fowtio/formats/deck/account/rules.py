@@ -33,6 +33,7 @@ opens
     The table for the file that the input names.
 
 A condition is a Python expression. `x` is the value, `exists` says whether it names a file,
+`aerodyn14` whether that file is of AeroDyn 13 or 14,
 `differs` and `other_stiffness` whether that file has other contents than the one of blade 1, and
 other values apart from the mass, `imbalance` is the relative difference of their static moments,
 `repeated` says whether an earlier line has the same name, and `has_controller` whether fowtio has

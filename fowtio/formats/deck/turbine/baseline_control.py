@@ -103,6 +103,11 @@ def baseline_constants(library: str) -> dict[str, float]:
     }
 
 
+def is_ambiguous(library: str) -> bool:
+    """Return whether a library is simply called DISCON, as ROSCO and many others are too."""
+    return _stem(library) == "discon"
+
+
 def _stem(library: str) -> str:
     return _PLATFORM.sub("", Path(library.replace("\\", "/")).stem.lower())
 

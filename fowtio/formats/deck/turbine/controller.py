@@ -23,9 +23,8 @@ def deck_controller(servodyn: ServoDyn, condition: Condition, gear_ratio: float)
     if servodyn.discon is None:
         assert curve is not None
         return RotorController(speed_filter=PASS, pitch=None, held_pitch=pitch or 0.0, torque=curve)
-    controller = servodyn.discon.controller
-    percent = read_input(servodyn.path).positive("GenEff", 100 * controller.torque.efficiency)
-    torque = curve or _with_efficiency(controller.torque, percent / 100)
+    controller = with_generator(servodyn.discon.controller, servodyn)
+    torque = curve or controller.torque
     if operating and not condition.generating:
         torque = replace(torque, mode="none")
     if operating and pitch is not None:
@@ -34,6 +33,14 @@ def deck_controller(servodyn: ServoDyn, condition: Condition, gear_ratio: float)
             controller, pitch=None, held_pitch=pitch, smoother=None, floating=off, tower_damper=off
         )
     return replace(controller, torque=torque)
+
+
+def with_generator(controller: RotorController, servodyn: ServoDyn | None) -> RotorController:
+    """Return a controller on a generator with ServoDyn's efficiency; unchanged without ServoDyn."""
+    if servodyn is None:
+        return controller
+    percent = read_input(servodyn.path).positive("GenEff", 100 * controller.torque.efficiency)
+    return replace(controller, torque=_with_efficiency(controller.torque, percent / 100))
 
 
 def _with_efficiency(law: TorqueControl, efficiency: float) -> TorqueControl:

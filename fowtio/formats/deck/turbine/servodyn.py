@@ -125,6 +125,11 @@ class ServoDyn:
     torque_curve: VariableSpeed | None
     notes: tuple[Problem, ...] = ()
 
+    @property
+    def names_baseline(self) -> bool:
+        """Whether `discon` is a published controller, known only by the name of its library."""
+        return self.discon is not None and self.discon.path == self.path
+
 
 def read_servodyn(path: str | Path) -> ServoDyn:
     """Return structural control and controller of a ServoDyn file.

@@ -38,7 +38,7 @@ rows:
 - not_modelled: YawDOF
   when: x and YawSpr <= 0
   part: structure
-  text: Without a yaw spring in ServoDyn (YawSpr), the nacelle is locked to the tower top. In OpenFAST
+  text: Without a yaw spring in ServoDyn or the study (YawSpr), the nacelle is locked to the tower top. In OpenFAST
     it turns freely.
 - not_modelled: DrTrDOF
   when: x and DTTorSpr <= 0

@@ -39,10 +39,10 @@ rows:
   part: condition
   text: The wind of an external flow solver is missing.
 - not_modelled: CompAero
-  when: x not in (0, 2)
+  when: x not in (0, 2) and not NumFoil
   code: no_aerodynamics
   part: aerodynamics
-  text: AeroDyn 14, AeroDisk and external loads are not read. Without a rotor performance table,
+  text: AeroDisk and external loads are not read. Without a rotor performance table,
     all aerodynamic loads are missing.
 - not_modelled: CompSub
   when: x > 1
@@ -86,12 +86,12 @@ rows:
   when: CompInflow == 1
   opens: inflowwind
 - not_modelled: AeroFile
-  when: CompAero == 2 and not exists
+  when: CompAero in (1, 2) and not exists
   code: no_aerodynamics
   part: aerodynamics
   text: The file does not exist. Without a rotor performance table, all aerodynamic loads are missing.
 - used: AeroFile
-  when: CompAero in (0, 2) and exists
+  when: exists and (CompAero in (0, 2) or aerodyn14)
   part: wind
   opens: aerodyn
 - not_modelled: ServoFile

@@ -32,6 +32,7 @@ rows:
 - not_modelled: DLL_FileName
   when: 5 in (PCMode, VSContrl) and has_controller and not PC_RefSpd
   minor: true
+  alert: baseline_controller
   text: The library is not run. From its name, it is taken to be the published NREL 5 MW controller.
 - no_effect: DLL_FileName
   text: The library is not run. Its input file defines the controller.

@@ -1,0 +1,97 @@
+"""The aeroelastic turbine in open loop, with rotor speed and blade pitch held."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import partial
+
+import numpy as np
+
+from fowtio.alerts import WARNING, WARNING_EFFECT, Alert
+from fowtio.analysis.load_case import SAME_SPEED, Operation
+from fowtio.analysis.model import Model
+from fowtio.analysis.turbine.aeroelastic import Position, aeroelastic_turbine
+from fowtio.analysis.turbine_point import TurbinePoint
+from model.dynamics.settings import Settings
+from model.turbine.aero.dynamic_inflow import DynamicInflow
+
+
+@dataclass(frozen=True, kw_only=True)
+class HeldTurbine:
+    """The blade elements at the operating points of linearisations, and linearly between them.
+
+    Attributes
+    ----------
+    wind_speeds, rotor_speeds, blade_pitches : tuple of float
+        In ascending order of wind speed [m/s, rad/s, rad].
+    surge_forces : tuple of float
+        The mean wind loads in the linearisations [N], against which the blade data are checked.
+    inflow : DynamicInflow or None
+        None for an equilibrium wake.
+    """
+
+    wind_speeds: tuple[float, ...]
+    rotor_speeds: tuple[float, ...]
+    blade_pitches: tuple[float, ...]
+    surge_forces: tuple[float, ...]
+    inflow: DynamicInflow | None = None
+
+    uses_controller = False
+
+    def covers(self, operation: Operation) -> bool:
+        """Return whether the turbine operates within the range of the wind speeds."""
+        lowest = self.wind_speeds[0] - SAME_SPEED
+        highest = self.wind_speeds[-1] + SAME_SPEED
+        return operation.parked is None and lowest < operation.wind_speed < highest
+
+    def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
+        """Return the turbine in an operating condition that this model covers."""
+        speed, pitch, force = (
+            float(np.interp(operation.wind_speed, self.wind_speeds, values))
+            for values in (self.rotor_speeds, self.blade_pitches, self.surge_forces)
+        )
+        held = {"rotor_speed": speed, "blade_pitch": pitch}
+        as_linearised = operation._replace(
+            turbulence=None, wind_heading=0.0, yaw_error=0.0, shear=None
+        )
+        of_blades = aeroelastic_turbine(model, as_linearised, settings, held).matrices.force[0]
+        alerts = _force_alerts(operation.wind_speed, of_blades, force)
+        return held_point(model, operation, settings, held, self.inflow, alerts)
+
+
+def _force_alerts(wind_speed: float, of_blades: float, of_files: float) -> tuple[Alert, ...]:
+    if abs(of_blades - of_files) <= WARNING_EFFECT * abs(of_files):
+        return ()
+    message = (
+        f"At {wind_speed:g} m/s the blade data give a mean wind load of {of_blades / 1e3:.0f} kN, "
+        f"but the linearisations give {of_files / 1e3:.0f} kN. The results have the former."
+    )
+    remedy = "Check that AeroFile is of the linearised rotor, and linearise at this wind speed."
+    return (Alert(severity=WARNING, code="linearisation", message=message, remedy=remedy),)
+
+
+def held_point(
+    model: Model,
+    operation: Operation,
+    settings: Settings,
+    held: Position,
+    inflow: DynamicInflow | None,
+    alerts: tuple[Alert, ...] = (),
+    position: Position | None = None,
+) -> TurbinePoint:
+    """Return the turbine in a position, at a `held` rotor_speed [rad/s] and blade_pitch [rad]."""
+    position = {**(position or {}), **held}
+    turbine = aeroelastic_turbine(model, operation, settings, position, inflow=inflow)
+    note = held_note("blades and aerofoils of AeroDyn", operation.wind_speed, **held)
+    displaced = partial(held_point, model, operation, settings, held, inflow, alerts)
+    return TurbinePoint(
+        matrices=turbine.matrices, notes=(note, *alerts), mounted=turbine, displaced=displaced
+    )
+
+
+def held_note(source: str, wind_speed: float, rotor_speed: float, blade_pitch: float) -> str:
+    """Return the note on a turbine in open loop."""
+    return (
+        f"turbine at {wind_speed:g} m/s from {source} at {rotor_speed * 30 / np.pi:.2f} rpm, "
+        f"pitch {np.degrees(blade_pitch):.2f} deg, speed and pitch held"
+    )

@@ -1,0 +1,105 @@
+"""The blade data of a study: those of its deck, or of its AeroFile."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.model import Model
+from fowtio.analysis.turbine.held import HeldTurbine
+from fowtio.analysis.turbine_point import TurbinePoint
+from fowtio.errors import CaseError, FormatError, Problem
+from fowtio.formats.deck.aerodyn import air_density_of, dynamic_inflow_of, read_aerodyn
+from fowtio.formats.deck.deck import Deck
+from fowtio.formats.openfast.input import read_input
+from fowtio.study.study_file import Study
+from fowtio.study.turbine.lin_files import LinFiles
+from fowtio.study.turbine.structure import KnownTurbine
+from model.turbine.aero.dynamic_inflow import DynamicInflow
+
+_SAME_SHEAR = 0.005
+
+
+def with_blade_data(
+    model: Model, study: Study, deck: Deck | None, known: KnownTurbine, files: Sequence[LinFiles]
+) -> tuple[Model, list[str | Alert]]:
+    """Return a model with the blades, the tower drag and the air of AeroDyn's file, with notes.
+
+    Raises
+    ------
+    FormatError
+        The study's AeroFile cannot be read. For that of a deck, there is only a note.
+    """
+    if deck is not None:
+        try:
+            return replace(model, aerodynamics=deck.read_aerodynamics()), []
+        except FormatError as error:
+            needed = deck.aerodynamics or any(case.parked for case in study.cases)
+            return model, [f"AeroDyn's blades and tower are not used: {error}"] if needed else []
+    if study.parts.aerodyn is None:
+        return model, []
+    assert known.elastodyn is not None  # see missing_inputs
+    shear, notes = _linearised_shear(study, files)
+    model = replace(
+        model,
+        aerodynamics=read_aerodyn(study.parts.aerodyn, known.elastodyn.path),
+        air_density=air_density_of(read_input(study.parts.aerodyn), model.air_density),
+        shear=shear,
+    )
+    return model, notes
+
+
+def _linearised_shear(study: Study, files: Sequence[LinFiles]) -> tuple[float, list[str | Alert]]:
+    """Return the exponent for load cases that give none, with a note."""
+    exponents = [row.shear for row in files if row.entry.wind_speed > 0]
+    if not any(exponents):
+        return 0.0, []
+    shear = float(np.median(exponents))
+    text = f"load cases without Shear have the exponent {shear:g}"
+    if np.ptp(exponents) < _SAME_SHEAR:
+        return shear, [f"{text} of the linearisations"]
+    text = f"The wind shear differs between the linearisations, so {text}, which is their median."
+    if not any(case.wind_speed and case.shear is None for case in study.cases):
+        return shear, [text]
+    remedy = "Give Shear in table LOAD CASES."
+    return shear, [Alert(severity=WARNING, code="inflow", message=text, remedy=remedy)]
+
+
+def dynamic_inflow(study: Study, deck: Deck | None) -> DynamicInflow | None:
+    """Return the delay of the wake that Inflow selects; None for a wake in equilibrium."""
+    wanted = study.options.inflow
+    if wanted == "deck" and (deck or study.parts.aerodyn):
+        path = deck.aerodyn if deck else study.parts.aerodyn
+        return dynamic_inflow_of(read_input(path)) if path else None
+    return None if wanted == "equilibrium" else DynamicInflow()
+
+
+def held_turbine(
+    study: Study, files: Sequence[LinFiles], points: Sequence[TurbinePoint]
+) -> HeldTurbine:
+    """Return the blade elements at the operating `points` of `files` in wind.
+
+    Raises
+    ------
+    CaseError
+        The files do not state the blade pitch.
+    """
+    pitches = tuple(row.blade_pitch(np.nan) for row in files)
+    for row, pitch in zip(files, pitches, strict=True):
+        if np.isnan(pitch):
+            text = (
+                f"AeroFile needs the blade pitch, which {row.name} does not state; linearise with"
+                " BldPitch1 as an output"
+            )
+            raise CaseError([Problem(text, study.path, row.entry.line)])
+    turbines = [point.matrices for point in points]
+    return HeldTurbine(
+        wind_speeds=tuple(turbine.wind_speed for turbine in turbines),
+        rotor_speeds=tuple(turbine.rotor_speed for turbine in turbines),
+        blade_pitches=pitches,
+        surge_forces=tuple(float(turbine.with_dofs(("surge",)).force[0]) for turbine in turbines),
+        inflow=dynamic_inflow(study, None),
+    )
