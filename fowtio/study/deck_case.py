@@ -10,7 +10,7 @@ from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.inflowwind import HubWind
-from fowtio.study.turbine.obstacles import why_no_operation
+from fowtio.study.obstacles import why_no_operation
 from model.environment.sea import SeaState
 from model.turbine.aero.aerodynamics import Parked
 

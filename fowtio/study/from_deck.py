@@ -23,8 +23,8 @@ from fowtio.formats.text import find_file, find_paths, read_lines
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.forms.writing import form_text
 from fowtio.study.load_cases import FROM_DECK, load_case_row
+from fowtio.study.obstacles import why_no_operation
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry
-from fowtio.study.turbine.obstacles import why_no_operation
 from model.environment.sea import SeaState
 from model.turbine.aero.performance import operating_schedule, rotor_performance
 

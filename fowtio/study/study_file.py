@@ -45,6 +45,7 @@ from fowtio.study.forms.kinds import (
     opened,
 )
 from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, parse_load_cases, read_columns
+from fowtio.study.obstacles import why_no_operation
 from fowtio.study.parts import (
     COEFFICIENTS,
     GEOMETRY,
@@ -59,7 +60,6 @@ from fowtio.study.parts import (
     rotor_entry,
 )
 from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, read_references
-from fowtio.study.turbine.obstacles import why_no_operation
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.settings import DEL_METHODS, MINIMUM_COUNTS, Settings

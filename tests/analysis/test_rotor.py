@@ -90,7 +90,7 @@ def test_names_and_units(study):
     assert np.isclose(entry.rated_power, 5.2966e6)
     assert np.isclose(entry.rated_speed, 12.1 * 2 * np.pi / 60)
     assert entry.fine_pitch == 0.0
-    assert (entry.torque_law, entry.loop_frequency, entry.loop_damping) == (
+    assert (entry.torque_law, entry.loop_frequency, entry.schedule.loop_damping) == (
         "constant_torque",
         0.3,
         0.7,

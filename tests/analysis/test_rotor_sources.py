@@ -135,7 +135,13 @@ def test_channels_are_marked_without_blade_data():
     marked = {row[0] for row in statistics_table(result).rows if "too low" in row[1]}
     assert "TwrBsMxt" in marked
     assert "PtfmSurge" not in marked
-    lifetime = fowtio.fatigue_study(model, cases=[replace(case, hours=8766.0)])
+    winds = range(6, 19, 3)
+    seas = [replace(case.sea, significant_height=wind / 6) for wind in winds]
+    year = [
+        replace(case, name=f"u{wind}", wind_speed=wind, sea=sea, hours=8760 / len(winds))
+        for wind, sea in zip(winds, seas, strict=True)
+    ]
+    lifetime = fowtio.fatigue_study(model, cases=year)
     assert next(design_criteria(lifetime)).doubt == NO_BLADE_DATA
 
 

@@ -35,6 +35,7 @@ from fowtio.report.chart import (
 from fowtio.report.document import Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, columns, damping_cell
+from fowtio.results.checks.rotor import substitute_alerts
 from fowtio.results.inputs import input_files, origin
 from model.describe import quantity
 from model.loads.statistics import Statistics
@@ -397,7 +398,7 @@ def tuning_document(tuning: Tuning) -> Document:
     return Document(
         name="tuning",
         title=origin(model)["title"],
-        alerts=alerts,
+        alerts=[*alerts, *substitute_alerts(tuning.before.model, tuning.before.points[0])],
         summary=[_margin_table(final), _response_table(tuning, final), _gain_table(trials)],
         details=[margins, changes[0]] if final != trials else (),
         closing=closing,

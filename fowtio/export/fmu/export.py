@@ -26,6 +26,7 @@ from fowtio.export.state_space.alerts import stability_alerts
 from fowtio.formats.text import is_number, number
 from fowtio.progress import entry_point, log
 from fowtio.results.checks import all_alerts
+from fowtio.results.checks.rotor import substitute_alerts
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
 from model.describe import brief_repr
@@ -37,8 +38,6 @@ from model.turbine.structure.channels import CYCLIC_ROWS
 
 VERSIONS = ("2.0", "3.0")
 CONTROLLERS = ("deck", "none")
-
-_SUBSTITUTES = ("generic_controller", "baseline_controller", "no_blade_data")
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -157,11 +156,9 @@ def export_fmu(
         *stability_alerts(*(space.a for space in linearised.linear)),
         *omission_alerts(assembly.model, result, linearised.groups),
     ]
-    of_model = all_alerts(assembly.model, [result])
-    doubts = concerning(of_model, [result.case.name])
+    doubts = concerning(all_alerts(assembly.model, [result]), [result.case.name])
     alerts = tuple(by_severity([*doubts, *omitted]))
-    # Whoever receives only the FMU must learn that its rotor is not quite that of the turbine.
-    substitutes = [alert for alert in of_model if alert.code in _SUBSTITUTES]
+    substitutes = substitute_alerts(assembly.model, result.point)  # for those with only the FMU
     description = _describe(linearised, path, model_exchange, [*substitutes, *omitted])
     files = {}
     with atomic_folder(path.parent) as temporary:

@@ -4,20 +4,26 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from fowtio.alerts import INFO, WARNING
+from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine.selection import turbine_model, underestimated_channels
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.formats.deck.turbine.baseline_control import is_ambiguous
-from fowtio.results.checks.registry import Finding, check
+from fowtio.results.checks.registry import Finding, check, run_checks
+from fowtio.study.obstacles import why_not_rosco
 from fowtio.study.turbine.generic import GENERIC
-from fowtio.study.turbine.obstacles import why_not_rosco
 from model.turbine.control.controller import RotorController
 
 _SIMULATE = "Simulate the load case in the time domain (fowtio openfast)."
 TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
+
+
+def substitute_alerts(model: Model, point: OperatingPoint) -> list[Alert]:
+    """Return the alerts on a controller or rotor that stands in for that of the turbine."""
+    codes = ("generic_controller", "baseline_controller", "no_blade_data")
+    return run_checks("point", (model, point), (), codes)
 
 
 @check("point", "rotor_geometry", "Check BlSpn in AeroDyn's blade file, and TipRad.")

@@ -10,8 +10,8 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.formats.deck.account.entries import Entry
 from fowtio.formats.deck.deck import Deck
+from fowtio.study.obstacles import why_no_operation
 from fowtio.study.study_file import Study
-from fowtio.study.turbine.obstacles import why_no_operation
 from model.describe import brief_repr
 from model.hydro.strip.members import Members
 

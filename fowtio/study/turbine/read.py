@@ -20,6 +20,7 @@ from fowtio.formats.deck.turbine.controller import deck_controller, with_generat
 from fowtio.formats.openfast.discon import read_discon, read_parameters
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
+from fowtio.study.obstacles import why_no_operation
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.blade_data import dynamic_inflow, held_turbine, with_blade_data
 from fowtio.study.turbine.generic import generic_controller
@@ -31,7 +32,6 @@ from fowtio.study.turbine.lin_deck import (
 )
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside
 from fowtio.study.turbine.linearised import Candidates, LinearisedTurbine
-from fowtio.study.turbine.obstacles import why_no_operation
 from fowtio.study.turbine.structure import KnownTurbine, tower_alerts
 from model.turbine.aero.performance import spinning_inertia
 from model.turbine.control.controller import RotorController
