@@ -156,7 +156,6 @@ def test_aerodyn_14_agrees_with_aerodyn_15(tmp_path, speed):
     edit(deck, CompAero="2", AeroFile='"5MW_Baseline/NRELOffshrBsline5MW_Onshore_AeroDyn15.dat"')
     new, _ = solved(deck, speed)
     for name in ("RtAeroFxh", "GenPwr", "BldPitch1"):  # only AeroDyn 15 has the tower's influence
-        print("FIG", name, old[name].mean, new[name].mean)
         assert old[name].mean == pytest.approx(new[name].mean, rel=0.05)
 
 
@@ -165,7 +164,6 @@ def test_the_13_mw_deck_operates_with_a_generic_controller(tmp_path):
     deck = SHARED / "decks/snl13/SNLOffshrBsline13pt2MW.fst"
     statistics, alerts = solved(write_deck_study(deck, tmp_path, generic_controller=True)[0])
     # The deck's rated torque is rounded, and 1 % above that of the turbine's 13.2 MW.
-    print("FIG", statistics["GenPwr"].mean)
     assert statistics["GenPwr"].mean == pytest.approx(13.2e6, rel=0.02)
     assert alerts["generic_controller"] == "warning"
     assert "error" not in alerts.values()
