@@ -17,7 +17,7 @@ from model.describe import brief_repr
 from model.hydro.interpolation import at_heading, within_headings
 from model.hydro.scales import largest_of_kind
 from model.interpolation import interpolate
-from model.reuse import cached_property
+from model.reuse import cached_property, read_only
 
 RELATIVE_STEP = 1 / 64  # `QTF.step` over the frequency scale of the hull; 0.01 rad/s for OC4
 _NOISE = 1e-4  # of the largest force or moment; what is below is zero by symmetry
@@ -126,7 +126,7 @@ class QTF:
         """Return the transfer functions of waves of one heading [rad]."""
         heading = round(float(heading), 6)
         if heading not in self._kernels:
-            self._kernels[heading] = self._integrand(heading)
+            self._kernels[heading] = read_only(self._integrand(heading))
         return self._kernels[heading]
 
     def covers(self, heading: float) -> bool:

@@ -39,7 +39,6 @@ _HUGE_DEL = 1e9  # N m; it stands for a trial without a solution until another h
 # The search varies the logarithms of ω, of ζ ω and of the corner frequency, and the feedback.
 _FIRST_STEP, _LAST_STEP, _FARTHEST = 0.4, 0.05, 1.0
 _RESERVE = np.array([0.02, 0.003])  # of margin and overspeed: the search ends near its constraints
-_FIRST_ZETA, _HIGHEST_FIRST_OMEGA = 1.6, 0.25  # the latter in rad/s at full scale
 _LEAST_DECAY = 1.1  # ζ ω over that of the rotor alone; below 1, PC_GS_KP changes its sign
 
 
@@ -314,10 +313,9 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
     """
     trials: list[Trial] = []
     corner = evaluator.pitch_frequency
-    highest = _HIGHEST_FIRST_OMEGA / evaluator.model.time_scale
-    omega = min(0.6 * corner or highest, highest)  # a faster loop undamps the platform pitch
+    omega = evaluator.generic.usual_frequency(corner)
+    first_decay = evaluator.generic.usual_damping(omega) * omega
     least_decay = _LEAST_DECAY * evaluator.generic.natural_decay
-    first_decay = max(_FIRST_ZETA * omega, least_decay * np.exp(_FIRST_STEP))
 
     @cache
     def outcome(*changes: float) -> np.ndarray:

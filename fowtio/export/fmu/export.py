@@ -26,6 +26,7 @@ from fowtio.export.state_space.alerts import stability_alerts
 from fowtio.formats.text import is_number, number
 from fowtio.progress import entry_point, log
 from fowtio.results.checks import all_alerts
+from fowtio.results.checks.rotor import substitute_alerts
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
 from model.describe import brief_repr
@@ -157,7 +158,8 @@ def export_fmu(
     ]
     doubts = concerning(all_alerts(assembly.model, [result]), [result.case.name])
     alerts = tuple(by_severity([*doubts, *omitted]))
-    description = _describe(linearised, path, model_exchange, omitted)
+    substitutes = substitute_alerts(assembly.model, result.point)  # for those with only the FMU
+    description = _describe(linearised, path, model_exchange, [*substitutes, *omitted])
     files = {}
     with atomic_folder(path.parent) as temporary:
         for version in versions:

@@ -9,6 +9,7 @@ import numpy as np
 
 from fowtio.alerts import ATTENTION, FAILED, PASSED, SIGNS, VERDICTS, Verdict, has_errors
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
 from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life
 from fowtio.lifetime.fatigue.results import LifetimeLoads
@@ -21,6 +22,7 @@ from model.loads.lifetime import Damage
 from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET
 
 NO_LIMIT = "no limit"
+NO_BLADE_DATA = "no blade data"
 ASSUMED = "strength assumed"
 IN_SUBDYN = "tower in SubDyn"
 
@@ -90,7 +92,8 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
         heel = replace(heel, where=f"of the tower at {study.loads.model.tower.base_height:g} m")
     yield heel
     acceleration = limits.acceleration_limit
-    yield _motion("Nacelle acceleration", NACELLE_ACCELERATION, acceleration, valid, doubt)
+    of_nacelle = doubt or (NO_BLADE_DATA if _lacks_rotor_loads(valid) else "")
+    yield _motion("Nacelle acceleration", NACELLE_ACCELERATION, acceleration, valid, of_nacelle)
     yield _air_gap(limits.air_gap_limit, valid, doubt)
 
 
@@ -189,7 +192,14 @@ def _tower_fatigue(study: LifetimeLoads) -> Criterion:
     row = _life(name, study, study.tower, study.settings.design_factor)
     if not row.doubt and study.missing_resonance:
         return replace(row, doubt="no tower resonance")
+    if not row.doubt and _lacks_rotor_loads(study.loads.take(lambda case: case.hours > 0)):
+        return replace(row, doubt=NO_BLADE_DATA)
     return row
+
+
+def _lacks_rotor_loads(loads: LoadTable) -> bool:
+    """Return whether side-side moment and nacelle acceleration are too low in a load case."""
+    return any(underestimated_channels(loads.model, case.operation) for case in loads.cases)
 
 
 def _line_fatigue(study: LifetimeLoads) -> Criterion:
