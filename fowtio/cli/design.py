@@ -124,6 +124,7 @@ def tune(
     search: Annotated[bool, option("search for gains; otherwise show only the margins")] = True,
     omega: Annotated[float | None, option("frequency of the rotor speed [rad/s]")] = None,
     zeta: Annotated[float | None, option("damping ratio of the rotor speed")] = None,
+    zeta_cut_out: Annotated[float | None, option("the same at cut-out; default: --zeta")] = None,
     feedback: Annotated[
         float | None, option("with these, factor on ROSCO's floating feedback; default: 1")
     ] = None,
@@ -160,6 +161,7 @@ def tune(
         build(study),
         omega=omega,
         zeta=zeta,
+        zeta_cut_out=zeta_cut_out,
         feedback=feedback,
         corner=corner,
         search=search,

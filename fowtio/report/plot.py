@@ -193,6 +193,8 @@ def draw_all(drawings: Callable[[], Iterable[Drawing]], folder: Path | None) -> 
     pictures = {}
     with mpl.rc_context(RC):
         for drawing in drawings():
+            if isinstance(drawing.figure, Chart) and not drawing.figure.panels:
+                continue  # such as the RAOs of a hull without wave forces
             log.info(f"drawing {drawing.title}")
             name, k = drawing.name, 2
             while name in pictures:

@@ -70,7 +70,7 @@ def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, l
     if in_wind and all(map(has_free_generator, in_wind)):
         found["controller"] = _chosen("ControllerFile", formats, (DISCON,), notes)
     values = {k: relative_path(v, path.parent) for k, v in (found | {"hydro": hydro}).items() if v}
-    optional = ["AddBLin", "AddBQuad"]
+    optional = ["AddCLin", "AddBLin", "AddBQuad"]
     if hydro is None:
         optional += ["WtrDpth", "HydroVolume"]
         notes.append("give WtrDpth and HydroVolume too, unless the HydroFile states them")

@@ -69,7 +69,8 @@ def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
     omega, added = hydro.omega[:count], hydro.added_mass[:count]
     if omega[0] > _LONG_WAVES * hydro.frequency_scale or omega[1] > hydro.frequency_scale:
         return None
-    k = wavenumber(omega, hydro.depth, hydro.gravity)
+    # Many runs are for deep water, whatever the depth of the site is.
+    wavenumbers = wavenumber(omega, hydro.depth, hydro.gravity), omega**2 / hydro.gravity
 
     def limit(values: NDArray) -> float:
         return float(polyfit(omega**2, values, 1)[0])
@@ -85,7 +86,8 @@ def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
         mass = hydro.density * hydro.volume + added[:, along, along]
         slope = force[:, along].imag / (hydro.gravity * mass)
         # The force is too small if the panels leave out braces or pontoons.
-        missing = max(1 - limit(slope / (k * share[nearest])), 0.0)
+        deficits = (1 - limit(slope / (k * share[nearest])) for k in wavenumbers)
+        missing = max(min(deficits, key=abs), 0.0)
         if missing > 2 * _SAME_HULL:
             continue
         values = sign * (force[:, about].imag / slope - hydro.gravity * added[:, about, along])

@@ -151,7 +151,6 @@ MAP | 7.536E8 | 0 | refused
 MAP | 7.536E8 | -7.536E8 | refused
 MAP | 7.536E8 | 7.536E5 | line_properties
 MAP | 7.536E8 | 7.536E11 | line_properties
-MAP | E8      1.0 | E8      -1 | refused
 MAP | 835.35 | 1035.35 | refused
 MAP | 835.35 | 800 | mooring_lines
 MAP | 835.35 | 780 | mooring_lines

@@ -9,9 +9,11 @@ import pytest
 from hydro_samples import assert_equal
 from scipy.io import loadmat
 
+import fowtio
 from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.openfast.fast7 import read_fast7_lin
 from model.hydro.coefficients import excitation_at, radiation_at
+from model.hydro.evidence import from_long_waves
 from model.turbine.linearisation.mbc import azimuth_average
 from validation.tools.third_party import SHARED
 
@@ -90,3 +92,17 @@ def test_capytaine_sphere_about_its_centre_has_no_moments():
     np.testing.assert_allclose(got[:4], want[:4], rtol=0.05)  # different meshes
     assert np.all(np.abs(got[4:]) < 1e-3 * 5**2 * np.abs(got[[0, 3]]))  # flat panels
     assert hydro.notes[-1].text.startswith("at 0.02, 0.04, 0.06 rad/s")
+
+
+@pytest.mark.reference("decks")
+def test_long_waves_of_a_run_in_deep_water_give_the_stiffness():
+    """The barge floats in 150 m of water. Its .hst file is independent of its excitation."""
+    hydro = fowtio.build(SHARED / "decks/fastv8_certtest/Test22.fst").hydro
+    stated = hydro.hydrostatic_stiffness[4, 4]
+    assert from_long_waves(hydro).tilt[1] == pytest.approx(stated, rel=0.01)  # error of the panels
+
+
+@pytest.mark.reference("decks")
+def test_a_deck_without_wave_forces_gets_a_report(cli, tmp_path):
+    cli("run", SHARED / "decks/snl13/SNLOffshrBsline13pt2MW.fst", "-o", tmp_path)
+    assert (tmp_path / "report.html").is_file()

@@ -151,3 +151,10 @@ def test_subdyns_states_give_the_tower_its_frequency(tmp_path):
     assert elastic["tower_fa1"] == pytest.approx(fore_aft, rel=0.02)
     assert elastic["tower_ss1"] == pytest.approx(side_side, rel=0.02)
     assert frequencies("0 HullModes\n")["tower_fa1"] > 1.1 * fore_aft
+
+
+def test_a_rotation_that_was_locked_at_an_angle_is_refused_by_name(study, tmp_path):
+    shutil.copytree(study("oc4", "P").parent, tmp_path, dirs_exist_ok=True)
+    edit(tmp_path / "ElastoDyn.dat", PtfmPitch=2)
+    with pytest.raises(fowtio.FowtioError, match="PtfmPitch 0"):
+        fowtio.build(tmp_path / "study.fowt")

@@ -24,6 +24,7 @@ from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.operating_point import operating_points
 from fowtio.analysis.turbine.aeroelastic import aeroelastic_turbine
 from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.held import held_point
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.report.chart import BLUE, INK, SMALL, Axis, Chart, Curve, single_panel
 from fowtio.report.plot import save_figure
@@ -220,7 +221,7 @@ class HeldRotor(ControlledTurbine):
         """Return the turbine in the wind of a load case."""
         given = reference("semi_15mw_periodic")
         held = {name: float(given[name]) for name in ("rotor_speed", "blade_pitch")}
-        return self._at_fixed_speed(model, operation, settings, held, {})
+        return held_point(model, operation, settings, held, self.inflow)
 
 
 def harmonics(*, unsteady: bool) -> pd.DataFrame:

@@ -187,7 +187,8 @@ def outcome(tuning: Tuning) -> str:
     )
     if trial.targets is None:
         return f"{text} No trial was better than this controller." if tuning.after else text
-    options = " ".join(f"--{name} {value:.3g}" for name, value in trial.targets._asdict().items())
+    targets = trial.targets._asdict().items()
+    options = " ".join(f"--{name.replace('_', '-')} {value:.3g}" for name, value in targets)
     if np.isfinite([trial.fatigue, tuning.before.fatigue]).all():
         text += f" The tower-base DEL changes by {trial.fatigue / tuning.before.fatigue - 1:+.1%}."
     return f"Tuned with {options}. {text}"

@@ -34,9 +34,9 @@ from model.turbine.control.tuning import GenericTuning
 
 _LOWEST_WIND = 1.1  # of the rated wind speed; nearer to it the blade pitch is mostly at its limit
 _NO_GAIN = 1e-6  # s
-_TRIALS = 20
+_TRIALS = 24
 _HUGE_DEL = 1e9  # N m; it stands for a trial without a solution until another has one
-# The search varies the logarithms of ω, of ζ ω and of the corner frequency, and the feedback.
+# The search varies the logarithms of ω, of both ζ ω and of the corner frequency, and the feedback.
 _FIRST_STEP, _LAST_STEP, _FARTHEST = 0.4, 0.05, 1.0
 _RESERVE = np.array([0.02, 0.003])  # of margin and overspeed: the search ends near its constraints
 _LEAST_DECAY = 1.1  # ζ ω over that of the rotor alone; below 1, PC_GS_KP changes its sign
@@ -47,12 +47,14 @@ class Targets(NamedTuple):
 
     `omega` [rad/s] and `zeta` are those of the rotor speed on a fixed foundation. `feedback` is a
     factor on the generic floating feedback, and `corner` the frequency of its filter [rad/s].
+    The damping ratio changes from `zeta` at rated wind speed to `zeta_cut_out`.
     """
 
     omega: float
     zeta: float
     feedback: float
     corner: float
+    zeta_cut_out: float
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -222,7 +224,7 @@ class _Evaluator:
 
     def gains(self, targets: Targets) -> dict[str, Any]:
         """Return the gains for some targets, by ROSCO's names."""
-        schedule = self.generic.schedule(targets.omega, targets.zeta)
+        schedule = self.generic.schedule(targets.omega, (targets.zeta, targets.zeta_cut_out))
         proportional, integral = schedule / self.model.drivetrain.gear_ratio
         floating = targets.feedback * self.generic.floating_gain(self.model.structure.hub_height)
         if floating and not self.has_feedback:
@@ -320,12 +322,13 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
     @cache
     def outcome(*changes: float) -> np.ndarray:
         """Return the logarithm of the DEL, and by how much both limits are kept."""
-        of_omega, of_damping, of_corner, of_feedback = np.clip(changes, -_FARTHEST, _FARTHEST)
+        of_omega, *of_damping, of_corner, of_feedback = np.clip(changes, -_FARTHEST, _FARTHEST)
         frequency = omega * np.exp(of_omega)
-        decay = max(first_decay * np.exp(of_damping), least_decay)
+        decay = np.maximum(first_decay * np.exp(of_damping), least_decay)
         targets = Targets(
             omega=float(frequency),
-            zeta=float(decay / frequency),
+            zeta=float(decay[0] / frequency),
+            zeta_cut_out=float(decay[1] / frequency),
             feedback=float(1 + of_feedback) * evaluator.usual_feedback,
             corner=float(corner * np.exp(of_corner)),
         )
@@ -340,7 +343,7 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
 
     scipy.optimize.minimize(
         lambda x: outcome(*x)[0],
-        np.zeros(4),
+        np.zeros(len(Targets._fields)),
         method="COBYLA",
         constraints={"type": "ineq", "fun": lambda x: outcome(*x)[1:]},
         tol=_LAST_STEP,
@@ -369,6 +372,7 @@ def tune(
     *,
     omega: float | None = None,
     zeta: float | None = None,
+    zeta_cut_out: float | None = None,
     feedback: float | None = None,
     corner: float | None = None,
     search: bool = True,
@@ -387,11 +391,13 @@ def tune(
     ----------
     omega, zeta : float, optional
         Natural frequency [rad/s] and damping ratio of the rotor speed on a fixed foundation.
+    zeta_cut_out : float, optional
+        With these: the damping ratio at cut-out, if it differs from `zeta` at rated wind speed.
     feedback, corner : float, optional
         With these: the factor on ROSCO's generic floating feedback, by default 1, and the corner
         frequency of its filter [rad/s], by default that of the platform pitch.
     search : bool
-        Without `omega` and `zeta`, whether all four are searched for the lowest DEL of the
+        Without `omega` and `zeta`, whether all five are searched for the lowest DEL of the
         tower-base moment.
     margin, overspeed : float
         Required modulus margin, and limit of the rotor speed over the rated speed.
@@ -415,12 +421,14 @@ def tune(
     >>> tuning.after.margin, tuning.model.gains["PC_GS_KP"]
     """
     require_type("model", model, Model, "the Model that fowtio.build(study) returns")
-    if (omega is None) != (zeta is None) or (omega is None and (feedback, corner) != (None, None)):
-        raise ModelError("give both omega and zeta, or neither; feedback and corner need them")
+    needs_both = any(value is not None for value in (omega, zeta, zeta_cut_out, feedback, corner))
+    if needs_both and None in (omega, zeta):
+        raise ModelError("give both omega and zeta, or neither; the other targets need them")
     if not margin < 1 < overspeed:
         raise ModelError("expected a margin below 1 and an overspeed above 1, such as 0.1 and 1.2")
     lowest = min(wind_speeds, default=None)
-    for name, value in {"omega": omega, "zeta": zeta, "corner": corner, "wind": lowest}.items():
+    positive = {"omega": omega, "zeta": zeta, "zeta_cut_out": zeta_cut_out, "corner": corner}
+    for name, value in (positive | {"wind": lowest}).items():
         if value is not None and not 0 < value < np.inf:
             raise ModelError(f"{name} is {value:g}; expected a positive number")
     if not model.base_moment_channels:
@@ -463,6 +471,6 @@ def tune(
     if omega is not None and zeta is not None:
         corner = corner or evaluator.pitch_frequency
         feedback = evaluator.usual_feedback if feedback is None else feedback
-        after = evaluator.trial(Targets(omega, zeta, feedback, corner))
+        after = evaluator.trial(Targets(omega, zeta, feedback, corner, zeta_cut_out or zeta))
         return replace(tuning, after=_with_responses(after, checked_cases))
     return _with_best_trial(evaluator, tuning) if search else tuning

@@ -195,7 +195,9 @@ class Deck:
         """ROSCO, or a published controller if the rotor is that of the NREL 5 MW turbine."""
         if self.servodyn is None:
             return None
-        is_5mw = abs(self.elastodyn.structure.rotor.diameter / 126.0 - 1) <= 0.01
+        structure = self.elastodyn.structure
+        ratios = structure.rotor.diameter / 126.0, structure.drivetrain.gear_ratio / 97.0
+        is_5mw = all(abs(ratio - 1) <= 0.01 for ratio in ratios)
         return self.servodyn.discon if is_5mw or not self.servodyn.names_baseline else None
 
     @property

@@ -175,7 +175,7 @@ def _separate_additional(bodies: Sequence[HydroBody], fields: dict) -> HydroCont
     """Move the matrices that the user added from the fields to the contents."""
     matrices = {name: fields.pop(name) for name in ADDITIONAL if name in fields}
     total, buoyancy = fields.get("hydrostatic_stiffness"), fields.pop("buoyancy", None)
-    contents = HydroContents(stiffness="buoyancy alone, as on the page of hydrostatic properties")
+    contents = HydroContents(stiffness="buoyancy alone, from the page of hydrostatic properties")
     if total is not None:
         if buoyancy is None:
             possible = np.zeros((6, 6))

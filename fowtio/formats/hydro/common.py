@@ -289,7 +289,10 @@ def describe_hydro(hydro: HydroCoefficients) -> list[tuple[str, str]]:
             (
                 "none"
                 if c is None
-                else (f"heave {c[2]:.5g} N/m, roll {c[3]:.5g}, pitch {c[4]:.5g} N m/rad")
+                else (
+                    f"heave {c[2]:.5g} N/m, roll {c[3]:.5g}, pitch {c[4]:.5g} N m/rad,"
+                    " about the origin"
+                )
             ),
         ),
         *describe_contents(hydro),

@@ -56,7 +56,7 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
     estimates = _estimates(model, members)
     has_springs = contents.may_include == SPRINGS and "stiffness" in contents.additional
     if not estimates:
-        if not (has_springs or contents.may_include == WEIGHT):
+        if not contents.may_include:
             return model, []
         text = (
             f"The hydrostatic stiffness is assumed to include no {contents.may_include}. Neither"
@@ -66,7 +66,10 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
         return _stated(model, "assumed to be buoyancy alone"), [_alert(severity, text)]
     heave, *stated = np.diag(np.asarray(hydro.hydrostatic_stiffness))[2:5]
     if contents.may_include == SPRINGS and any(e.source == WAVES for e in estimates):
-        has_springs |= heave > (1 + _SAME_HEAVE) * estimates[0].heave
+        excess = heave / estimates[0].heave - 1
+        of_study = _springs(model)[2, 2] / estimates[0].heave
+        # A smaller excess is believed if the study's own springs explain it.
+        has_springs |= excess > _SAME_HEAVE or min(2 * excess, of_study) > _SAME_HEAVE / 2
         has_springs |= not any(_agree(stated, estimate) for estimate in estimates)
     if has_springs:
         return _without_springs(model, estimates[0])

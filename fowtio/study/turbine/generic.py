@@ -60,7 +60,7 @@ def generic_controller(
     )
     note = (
         f"the generic controller has a rated wind speed of {tuning.rated_wind:.1f} m/s, "
-        f"SpeedLoopFreq {frequency:.3g} rad/s, SpeedLoopDamp {damping:.3g} and FloatGain "
-        f"{np.degrees(feedback):.3g} deg/(m/s)"
+        f"SpeedLoopFreq {frequency:.3g} rad/s, SpeedLoopDamp {np.min(damping):.3g} to "
+        f"{np.max(damping):.3g} and FloatGain {np.degrees(feedback):.3g} deg/(m/s)"
     )
     return controller, note

@@ -50,6 +50,7 @@ EIGENVALUE_RTOL = 0.05  # it stands for 10 % of a stiffness
 SLOWEST_MOORED, SLOWEST_TOWER = 0.03, 1.0  # rad/s, of natural modes
 SLOWEST_HELD = 0.5  # rad/s; a softer degree of freedom cannot be condensed statically
 STEADY_BLADES = 3.0  # m/s² at their tips; an undeflected blade has 10 to 50
+UPRIGHT = 0.2  # deg, of a locked rotation; 2° change the pitch period of a spar by 3 %
 PITCH_STEP = 0.01  # rad
 IDLING = 0.1  # rad/s
 WIND_RTOL = 0.25  # of a thrust or its derivative, between two ways to obtain it
@@ -181,6 +182,14 @@ class LinearisedTurbine:
                 " PtfmSgDOF and PtfmPDOF True, or name EDFile, AeroFile and ControllerFile in place"
                 " of the linearisations in wind"
             )
+        elastodyn = self._known.elastodyn
+        angles = np.degrees(elastodyn.locked_offset[3:]) if elastodyn else np.zeros(3)
+        for dof, angle in zip(PLATFORM_DOFS[3:], angles, strict=True):
+            if dof not in files.inputs.dofs and abs(angle) > UPRIGHT:
+                raise ValueError(
+                    f"{files.name} has {dof} locked, at {angle:g}° according to ElastoDyn's file;"
+                    f" linearise with Ptfm{dof.title()} 0, or with this motion free"
+                )
         mean = fixed_frame(files.records, self._known.structure.rotor.blades)
         return Derivatives(mean, files.entry.wind_speed, files.rounding)
 
@@ -705,8 +714,8 @@ class LinearisedTurbine:
             return
         replacement = np.sum([np.diag(part.stiffness) for part in self._parts], axis=0)
         pairs = zip(PLATFORM_DOFS, np.diag(self._support_stiffness), replacement, strict=True)
-        # With SubDyn, OpenFAST 5.0 can give a stable spar a negative stiffness in these motions.
-        unreliable = ("roll", "pitch") if self.files.links("SubDyn") else ()
+        # With SubDyn, these differ from the deck that was linearised, even in their sign.
+        unreliable = ("heave", "roll", "pitch") if self.files.links("SubDyn") else ()
         changed = [
             f"{dof} {removed:.3g} by {added:.3g}"
             for dof, removed, added in pairs
@@ -720,11 +729,16 @@ class LinearisedTurbine:
                 "If the floater is the same, check AddCLin, MooringFile, HydroFile and PtfmCM.",
             )
 
-    def _wind_alerts(self) -> Iterator[Alert]:
-        """Yield a warning if the aerodynamic derivatives contradict the wind speed of the study."""
+    def _wind_alerts(self) -> Iterator[str | Alert]:
+        """Say if rotor speed or aerodynamic derivatives contradict the wind speed of the study."""
         files = self.files
         turbine = self._unseparated
         loads = self._mean_loads
+        if turbine.wind_speed == 0 and turbine.rotor_speed >= IDLING:
+            yield (
+                f"the rotor turns at {turbine.rotor_speed * 30 / np.pi:.3g} rpm, so load cases in"
+                " calm air have its gyroscopic coupling of pitch and yaw"
+            )
         if turbine.rotor_speed < IDLING or self._derivatives.input_point(WIND) is None:
             return
         if files.links(FAST7):  # its files do not state the wind speed

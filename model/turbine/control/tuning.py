@@ -12,6 +12,7 @@ from dataclasses import replace
 
 import numpy as np
 from numpy.polynomial import Polynomial
+from numpy.typing import ArrayLike
 
 from model.turbine.control.schedule import at_constant_torque, pitch_gains
 from model.turbine.control.simulation import ControlledRotor
@@ -66,12 +67,13 @@ class GenericTuning:
     def _at(self, wind: np.ndarray | float, name: str) -> np.ndarray:
         return np.asarray(np.interp(wind, self._values("wind_speed"), self._values(name)))
 
-    def schedule(self, frequency: float, damping_ratio: float) -> np.ndarray:
+    def schedule(self, frequency: float, damping_ratio: ArrayLike) -> np.ndarray:
         """Return the proportional and the integral gains (2, g) of `PitchControl`.
 
         They give the rotor speed a natural frequency [rad/s] and a damping ratio, if the
         derivatives of the torque are linear in the wind speed. The true sensitivity to the blade
         pitch nearly vanishes at rated wind speed, and would give gains without bound.
+        Two damping ratios are those at both ends of the schedule, and linear in the wind between.
         """
         winds = np.linspace(self.rated_wind, self.cut_out, 31)[1:]
         by_speed = Polynomial.fit(winds, self._at(winds, "torque_speed"), 1)
@@ -79,32 +81,32 @@ class GenericTuning:
         slope = -self._torque / self._pitch.speed
         slope = slope if self.rotor.controller.torque.constant_power else 0.0
         at = np.interp(self._pitch.schedule, self._values("pitch"), self._values("wind_speed"))
+        at = np.minimum(at, self.cut_out)
+        ratios = np.interp(at, at[[0, -1]], np.broadcast_to(damping_ratio, 2))
         gains = []
-        for wind in np.minimum(at, self.cut_out):
+        for wind, ratio in zip(at, ratios, strict=True):
             fit = replace(self._points[0], torque_speed=by_speed(wind), torque_pitch=by_pitch(wind))
-            gains.append(
-                pitch_gains(fit, self.rotor.inertia, frequency, damping_ratio, slope=slope)
-            )
+            gains.append(pitch_gains(fit, self.rotor.inertia, frequency, ratio, slope=slope))
         return -np.transpose(gains)  # as in ROSCO, they multiply the deficit of the speed
 
     @property
-    def natural_decay(self) -> float:
-        """The largest ζ ω [1/s] that the rotor speed has without a proportional gain.
+    def natural_decay(self) -> np.ndarray:
+        """The ζ ω (2,) [1/s] without a proportional gain, at both ends of the schedule.
 
         For a lower target, the `schedule` changes its sign in order to take damping away.
         """
         # With ω = 1 and ζ = 0, the gains are Q_Ω / Q_θ and J / Q_θ, and the decay is -Q_Ω / 2J.
         proportional, integral = self.schedule(1.0, 0.0)
-        return float(np.max(-proportional / integral) / 2)
+        return -(proportional / integral)[[0, -1]] / 2
 
     def usual_frequency(self, platform_pitch: float) -> float:
         """Return ω [rad/s] for a platform with this natural frequency; 0 if it cannot pitch."""
         highest = _HIGHEST_FREQUENCY / self.rotor.time_scale
         return min(_BELOW_PLATFORM * platform_pitch or highest, highest)
 
-    def usual_damping(self, frequency: float) -> float:
-        """Return ζ for a speed loop with this natural frequency [rad/s]."""
-        return max(_USUAL_DAMPING, _DECAY_RESERVE * self.natural_decay / frequency)
+    def usual_damping(self, frequency: float) -> np.ndarray:
+        """Return ζ (2,) at both ends of the schedule, for this natural frequency [rad/s]."""
+        return np.maximum(_USUAL_DAMPING, _DECAY_RESERVE * self.natural_decay / frequency)
 
     def floating_gain(self, hub_height: float) -> float:
         """Return the gain of `MotionFeedback` that keeps the torque constant as the hub moves."""
