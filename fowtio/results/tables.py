@@ -75,7 +75,6 @@ _CONTRIBUTIONS = (  # entries of matrices and forces that the table shows, with 
     ("stiffness", "surge", "C11 [kN/m]", 1e-3),
     ("stiffness", "heave", "C33 [kN/m]", 1e-3),
     ("stiffness", "pitch", "C55 [MN m/rad]", 1e-6),
-    ("stiffness", "yaw", "C66 [MN m/rad]", 1e-6),
     ("force", "surge", "Fx [kN]", 1e-3),
     ("force", "heave", "Fz [kN]", 1e-3),
     ("force", "pitch", "My [MN m]", 1e-6),
@@ -541,7 +540,7 @@ def mass_and_stiffness(assembly: OperatingPoints) -> Table:
     return Table(
         name="mass_and_stiffness",
         title=f"Mass and stiffness by source, {assembly.label(point)};"
-        f" metacentric height {pitch:.3g} m without moorings",
+        f" metacentric height {pitch:.3g} m",
         columns=table.columns[:count],
         rows=tuple(row[:count] for row in table.rows),
         note=f"Matrices are about the origin. Hydrostatics: {model.hydro.contents.stiffness}. The"
