@@ -25,11 +25,11 @@ from fowtio.openfast.linearisation.mbc import mbc as mbc
 from fowtio.results.farm import analyse_farm as analyse_farm
 from fowtio.results.report.campbell import campbell as campbell
 from fowtio.results.report.run import write_results as write_results
-from fowtio.results.simulation import simulate as simulate
 from fowtio.results.study_results import analyse as analyse
 from fowtio.results.study_results import build as build
 from fowtio.results.study_results import run_study as run_study
 from fowtio.results.sweep import sweep as sweep
+from fowtio.simulation.simulate import simulate as simulate
 from fowtio.study.building.farm import build_farm as build_farm
 from fowtio.study.optimisation import load_optimisation as load_optimisation
 from fowtio.study.site import load_site as load_site

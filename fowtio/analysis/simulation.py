@@ -7,6 +7,7 @@ controller, large rotations and stalled blades add their residuals; see `harmoni
 from __future__ import annotations
 
 import math
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -19,14 +20,21 @@ from fowtio.analysis.turbine.simulated import sampled_wind, turbine_residuals
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from model import fourier
+from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.dynamics.force import Force
-from model.dynamics.harmonic_balance import PeriodicResponse, solve_periodic
+from model.dynamics.harmonic_balance import (
+    PULL_DURATION,
+    InitialPosition,
+    PeriodicResponse,
+    solve_periodic,
+)
 from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.wind_field import WindField
 from model.hydro.drag.forces import DriftDamping, MeanDrag, ThirdOrderDrag
 from model.hydro.forces import SecondOrderInRecord, SecondOrderWaves
 from model.loads.channels import (
+    MOTION_CHANNELS,
     LinearOutputs,
     about_mean,
     channel_rows,
@@ -77,6 +85,8 @@ class Realisation:
         Standard deviation of the wind speed within the disk in that wind [m/s].
     azimuth : (t,) array, optional
         Of blade 1 [rad]. By default it follows from the simulated rotor speed.
+    release : mapping of str to float, optional
+        The platform starts at rest, at these offsets from its equilibrium [m, rad].
     """
 
     count: int
@@ -89,6 +99,7 @@ class Realisation:
     known_below: float = np.inf
     within: float | None = None
     azimuth: np.ndarray | None = None
+    release: Mapping[str, float] | None = None
 
 
 def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, np.ndarray]:
@@ -113,6 +124,7 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
             point.mean.offset,
             record,
             result.response.forces,
+            None if given.release is None else _initial_position(result, given.release),
         )
     except ValueError as error:
         raise ModelError(f"{case_label(result.case)} cannot be simulated: {error}") from None
@@ -136,10 +148,21 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
     return {name: np.clip(series[name], *limit) for name, limit in zip(series, limits, strict=True)}
 
 
+def _initial_position(result: LoadCaseResult, offsets: Mapping[str, float]) -> InitialPosition:
+    """Return the start of all free platform motions, at ElastoDyn's reference point."""
+    system, outputs = result.point.system, result.point.outputs
+    free = [dof for dof in PLATFORM_DOFS if dof in system.dofs and dof not in system.constrained]
+    rows = [outputs.names.index(MOTION_CHANNELS[dof][0]) for dof in free]
+    values = np.array([offsets.get(dof, 0.0) for dof in free])
+    return InitialPosition(outputs.position[rows], values)
+
+
 def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:
     """Return the length of the period: that of repeating inputs, or more than that of others."""
     time_scale = result.model.time_scale
     shortest = round(SHORTEST_PERIOD * time_scale / given.step)
+    if given.release is not None:
+        return max(given.count + round(PULL_DURATION * time_scale / given.step), shortest)
     if given.field is None and given.rotor_wind is None:
         if given.elevation is None:
             return max(given.count, shortest)

@@ -6,6 +6,7 @@ from typing import Annotated
 import typer
 
 from fowtio.atomic import output_folder
+from fowtio.cli.events import GUST, RELEASE, SHUTDOWN, WIND_STEP, named_event
 from fowtio.cli.options import (
     CASE,
     DECK_LIBRARIES,
@@ -92,6 +93,7 @@ def fmu(
 @app.command(
     epilog=examples(
         "simulate my_study/oc4.fowt --case storm",
+        "simulate my_study/oc4.fowt --release heave=3",
         "simulate main.fst --elevation main.outb --wind wind.bts",
         "simulate oc4.fmu --start Sea.Hs=3",
         "simulate oc4.fmu --elevation main.outb",
@@ -107,7 +109,13 @@ def simulate(
     elevation: Annotated[
         Path | None, option("time series with the waves (Wave1Elev); an FMU also takes its wind")
     ] = None,
-    wind: Annotated[Path | None, option("TurbSim wind field (.bts, .wnd) for a study")] = None,
+    wind: Annotated[
+        Path | None, option("for a study: TurbSim wind field, or uniform wind file as an event")
+    ] = None,
+    release: RELEASE = None,
+    gust: GUST = None,
+    wind_step: WIND_STEP = None,
+    shutdown: SHUTDOWN = None,
     controller: Annotated[
         Path | None, option("input file of ROSCO (DISCON.IN), which then controls an FMU")
     ] = None,
@@ -132,22 +140,36 @@ def simulate(
     """Write time series of a study or an FMU.
 
     One load case of a study is solved with its nonlinear forces, in random or given waves and wind.
+    An event has steady wind, a duration of its own, and still water unless --case is given.
     An FMU is simulated, and can be compared with an OpenFAST simulation.
     """
     folder = output_folder(out, path.stem)
     if path.suffix.lower() in (".fowt", ".fst", ".fstf"):
+        from fowtio.formats.openfast.wind_files import is_uniform_wind
+        from fowtio.report.folder import write_document
         from fowtio.results.simulation import write_simulation_of
         from fowtio.results.study_results import build
+        from fowtio.simulation.engines import simulate_event
+        from fowtio.simulation.report import event_document
 
         of_fmu = "controller library allow_deck_libraries discard start"
         refuse_options(context, of_fmu, "it needs an FMU")
-        given = {"duration": duration, "step": step, "waves": elevation, "wind": wind}
-        return write_simulation_of(build(path), folder, case, seed, **given)
+        uniform_wind = wind if wind and is_uniform_wind(wind) else None
+        event = named_event(release, gust, wind_step, shutdown, uniform_wind)
+        if event is None:
+            given = {"duration": duration, "step": step, "waves": elevation, "wind": wind}
+            return write_simulation_of(build(path), folder, case, seed, **given)
+        records = "elevation" if uniform_wind else "elevation wind"
+        refuse_options(context, records, "an event has the sea and mean wind of its load case")
+        response = simulate_event(build(path), case, event, duration, step, seed)
+        document = event_document(event, response.case, response.series, seed, response.alerts)
+        return write_document(document, folder, figures=figures)
 
     from fowtio.export.fmu.simulation.report import simulation_document, write_simulation
     from fowtio.export.fmu.simulation.simulate import simulate_fmu, start_values
 
-    refuse_options(context, "case seed wind", "it needs a study; an FMU takes --start")
+    of_study = "case seed wind release gust wind_step shutdown"
+    refuse_options(context, of_study, "it needs a study; an FMU takes --start")
     log.info("simulating")
     simulation = simulate_fmu(
         path,

@@ -6,6 +6,7 @@ from typing import Annotated
 import typer
 
 from fowtio.atomic import output_folder
+from fowtio.cli.events import GUST, RELEASE, SHUTDOWN, WIND_STEP, named_event
 from fowtio.cli.options import (
     CASE,
     DECK_LIBRARIES,
@@ -15,6 +16,7 @@ from fowtio.cli.options import (
     folder_option,
     option,
     presented,
+    refuse_options,
 )
 from fowtio.report.document import Document
 from fowtio.report.terminal import print_document
@@ -163,12 +165,20 @@ def openfast(
     ] = None,
     seeds: Annotated[int, typer.Option(min=1, help="runs of each load case")] = 1,
     duration: Annotated[
-        float, typer.Option(min=1, help="length of each record [s]; below 60: a test run")
-    ] = 3600.0,
+        float | None,
+        typer.Option(min=1, help="length of each record [s]; default: 3600; below 60: a test run"),
+    ] = None,
     transient: Annotated[
         float | None,
-        typer.Option(min=0, help="discarded time before it [s]; default: 600, test run: 0"),
+        typer.Option(
+            min=0, help="discarded time before it [s]; default: 600, event: 200, test run: 0"
+        ),
     ] = None,
+    release: RELEASE = None,
+    gust: GUST = None,
+    wind_step: WIND_STEP = None,
+    shutdown: SHUTDOWN = None,
+    wind: Annotated[Path | None, option("event: uniform wind file of InflowWind")] = None,
     clearance: Annotated[
         float, typer.Option(min=10, help="width of the wind field on each side of the rotor [m]")
     ] = 30.0,
@@ -195,20 +205,28 @@ def openfast(
 
     The input files are those of the deck with the sea and wind of each load case; every change is
     listed. Completed runs are kept when the command is repeated. The report is that of
-    fowtio validate.
+    fowtio validate. An event is run once, with the defaults and the results of fowtio simulate.
     """
+    from fowtio.events import EVENT_STEP, SETTLING
     from fowtio.openfast import report, runs
     from fowtio.report.folder import write_document
     from fowtio.study.study_file import load
 
     folder = output_folder(out, f"{path.stem}_openfast")
-    if transient is None:
-        transient = runs.Plan.transient if duration >= runs.TEST_RUN else 0.0
+    event = named_event(release, gust, wind_step, shutdown, wind)
+    if release:
+        refuse_options(context, "transient", "a release begins with the run")
+    if transient is None and event is not None:
+        transient = SETTLING
+    elif transient is None:
+        transient = 0.0 if duration and duration < runs.TEST_RUN else runs.Plan.transient
     plan = runs.Plan(
         cases=case or (),
         seeds=seeds,
         duration=duration,
         transient=transient,
+        event=event,
+        step=EVENT_STEP if event else runs.Plan.step,
         clearance=clearance,
         library=library,
         allow_deck_libraries=allow_deck_libraries,

@@ -17,6 +17,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint
 from fowtio.atomic import inside, remove_file, safe_name, write_file
 from fowtio.errors import ModelError
+from fowtio.events import FEATHER, Event, Release, Shutdown
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.layouts import (
     ELASTODYN_MAIN,
@@ -40,6 +41,7 @@ from fowtio.openfast.turbsim import turbsim_input
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.environment.wind_grid import CLEARANCE
+from model.loads.channels import MOTION_CHANNELS
 
 MAIN, WIND, WIND_FIELD, WIND_LOG = "main.fst", "wind.inp", "wind.bts", "turbsim.log"
 STEP = 0.25  # s, default output step
@@ -108,6 +110,10 @@ class Run:
         The degrees of freedom of ElastoDyn above the tower that differ from those of the deck.
     libraries : tuple of NativeLibrary
         Native code that OpenFAST loads.
+    event : Event or None
+        It begins after the transient.
+    uniform_wind : str
+        The text of its uniform wind file, if it has one.
     """
 
     case: LoadCase
@@ -124,6 +130,8 @@ class Run:
     keeps_turbine: bool = False
     switches: tuple[tuple[str, bool], ...] = ()
     libraries: tuple[NativeLibrary, ...] = ()
+    event: Event | None = None
+    uniform_wind: str = ""
 
     @property
     def period(self) -> float:
@@ -136,7 +144,8 @@ class Run:
     @property
     def name(self) -> str:
         """Name of its files."""
-        return f"{safe_name(self.case.name.replace(' ', '_'))}_s{self.seed}"
+        name = f"{safe_name(self.case.name.replace(' ', '_'))}_s{self.seed}"
+        return f"{self.event.name}_{name}" if self.event else name
 
 
 def write_input(
@@ -170,6 +179,12 @@ def write_input(
         modules: dict[str, dict[str, str]] = {"EDFile": {}, "AeroFile": {}, "InflowFile": {}}
     else:
         modules = _turbine(run, deck, point, pitch)
+    if run.uniform_wind:
+        modules["InflowFile"] |= {
+            "WindType": "2",
+            "FileName_Uni": _write(folder, "uniform.wnd", run.uniform_wind),
+            "RefHt_Uni": modules["InflowFile"]["RefHt"],
+        }
     modules["EDFile"] |= {name: str(free) for name, free in run.switches}
     if deck.servodyn is not None:
         library = (
@@ -210,7 +225,19 @@ def _turbine(
         if point.controlled is not None and deck.condition.state in ("parked", "idling"):
             control = _RELEASED | ({"PCMode": "5"} if deck.has_controller else {})
         modules["ServoFile"] = control | {"YawNeut": _yaw(run.case)}
+        if isinstance(run.event, Shutdown):
+            modules["ServoFile"] |= _shutdown(run.event, run.transient)
     return modules
+
+
+def _shutdown(event: Shutdown, start: float) -> dict[str, str]:
+    """Values of ServoDyn that override the controller from a time [s] on."""
+    values = {"GenTiStp": "True", "TimGenOf": f"{start:g}"}
+    for blade in (1, 2, 3):
+        values[f"TPitManS({blade})"] = f"{start:g}"
+        values[f"PitManRat({blade})"] = f"{np.degrees(event.pitch_rate):g}"
+        values[f"BlPitchF({blade})"] = f"{np.degrees(FEATHER):g}"
+    return values
 
 
 def _changed(source: InputFile, values: Mapping[str, str], folder: Path, layout: str = "") -> str:
@@ -289,9 +316,14 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
         values["Azimuth"] = f"{_degrees(parked.azimuth or 0.0) % 360:.2f}"
     values |= {f"BlPitch({k})": f"{_degrees(pitch):.2f}" for k in (1, 2, 3)}
     values |= {"NacYaw": _yaw(run.case), "TTDspFA": "0", "TTDspSS": "0"}
+    decimals = 2
+    if isinstance(run.event, Release):
+        decimals = 5  # a tension-leg platform is released by millimetres
+        for dof, offset in run.event.offsets.items():
+            mean[MOTION_CHANNELS[dof][0]] += offset
     for name in MOTIONS:
         value = mean.get(name, 0.0)
-        values[name] = f"{value if name in MOTIONS[:3] else np.degrees(value):.2f}"
+        values[name] = f"{value if name in MOTIONS[:3] else np.degrees(value):.{decimals}f}"
     return values
 
 

@@ -10,6 +10,8 @@ from fowtio.alerts import WARNING, Alert, first_few
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.native import NativeLibrary
+from fowtio.formats.series.read import read_timeseries
+from fowtio.formats.timeseries import TimeSeries
 from fowtio.openfast.changes import DeckChange, compare_decks
 from fowtio.openfast.input_files import MAIN, WIND, Run
 from fowtio.openfast.missing import missing_files
@@ -24,6 +26,7 @@ from fowtio.openfast.runs import (
 from fowtio.progress import log
 from fowtio.report.document import Bullets, Cover, Document, Section, Verbatim
 from fowtio.report.table import Table, table_of
+from fowtio.simulation.report import event_document
 from fowtio.study.study_file import Study
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import validate_study
@@ -129,10 +132,22 @@ def run_openfast(
         for library in summary.libraries:
             log.warning(f"OpenFAST will load the native library {library}")
     run_all(runs, folder, program, jobs=jobs)
+    if plan.event is not None:
+        (run,) = runs
+        document = event_document(plan.event, run.case, event_record(folder, run), run.seed)
+        cover = _cover(study, "Event in OpenFAST", f"{document.title}.")
+        return with_changes(replace(document, cover=cover), summary)
     if reason := why_not_compared(runs, plan):
         lead = f"OpenFAST completed all runs of {runs[0].duration:g} s. {reason}"
         return with_changes(_input_document(study, runs, folder, lead), summary)
     return with_changes(_comparison_document(study), summary)
+
+
+def event_record(folder: Path, run: Run) -> TimeSeries:
+    """Return the record of a run from the start of its event, which becomes time zero."""
+    whole = read_timeseries(record(folder, run))
+    first = abs(whole.time - run.transient).argmin()
+    return replace(whole, time=whole.time[first:] - whole.time[first], data=whole.data[first:])
 
 
 def with_changes(document: Document, summary: InputSummary) -> Document:
@@ -180,15 +195,15 @@ def _input_document(study: Study, runs: Sequence[Run], folder: Path, lead: str) 
     return Document(
         name="openfast",
         title=study.title or study.path.stem,
-        cover=Cover(
-            kind="OpenFAST input",
-            origin=f"OpenFAST deck {study.require_deck('running OpenFAST').name}",
-            commission=study.commission,
-            lead=lead,
-        ),
+        cover=_cover(study, "OpenFAST input", lead),
         summary=[lead, Verbatim(first_few(map(str, [*mains, *records])))],
         data={"status": lead, "input": mains, "records": records, "references": references},
     )
+
+
+def _cover(study: Study, kind: str, lead: str) -> Cover:
+    origin = f"OpenFAST deck {study.require_deck('running OpenFAST').name}"
+    return Cover(kind=kind, origin=origin, commission=study.commission, lead=lead)
 
 
 def _libraries(summary: InputSummary) -> list[str]:

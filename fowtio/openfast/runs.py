@@ -24,6 +24,7 @@ from fowtio.analysis.model import ALL_DOFS
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
 from fowtio.atomic import inside, move_file, program_log, work_folder, write_file
 from fowtio.errors import ModelError
+from fowtio.events import Event, Release, WindEvent, event_case, event_duration, require_possible
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.turbine.elastodyn import ROTOR_FLAGS
 from fowtio.formats.openfast.discon import external_controllers
@@ -51,6 +52,7 @@ from model.dynamics.settings import Settings
 from model.environment.wind_grid import CLEARANCE
 from model.values import differences
 
+DURATION = 3600.0  # s
 TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs
 TOLERANCE = 0.1  # of standard deviations, in the table of references
 MIN_PERIODS = 20.0  # of a resonance with 8 % damping give ten independent values of its σ
@@ -74,7 +76,9 @@ class Plan:
     step : float
         Output step [s].
     duration, transient : float
-        Of a record [s]; the run has both.
+        Of a record [s]; the run has both. The default duration is one hour, or suits the event.
+    event : Event or None
+        It begins after the transient; a release has none.
     library : Path or None
         Library of the controller; by default the deck's, else that of the package rosco.
     allow_deck_libraries : bool
@@ -88,8 +92,9 @@ class Plan:
     first_seed: int = 1
     clearance: float = CLEARANCE
     step: float = STEP
-    duration: float = 3600.0
+    duration: float | None = None
     transient: float = 600.0
+    event: Event | None = None
     library: Path | None = None
     allow_deck_libraries: bool = False
     as_is: bool = False
@@ -116,9 +121,14 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
     assert source is not None
     assert source.deck is not None
     cases = [named_case(source.load_cases, name) for name in plan.cases] or source.load_cases
+    if plan.event is not None:
+        if len(plan.cases) > 1 or plan.seeds > 1:
+            raise ModelError("an event is run once; give at most one load case and one seed")
+        cases = [event_case(model, cases[0] if plan.cases else None, plan.event)]
     assembly = assemble_model(model, cases, source.study.settings)
-    if plan.duration >= TEST_RUN:
-        _note_short_records(assembly, cases, plan.seeds * plan.duration)
+    duration = plan.duration or DURATION
+    if plan.event is None and duration >= TEST_RUN:
+        _note_short_records(assembly, cases, plan.seeds * duration)
     deck = source.deck
     require_coefficients(deck)
     if not plan.as_is:
@@ -155,10 +165,10 @@ def _planned(
     has_wind = deck.aerodynamics and deck.blades is not None
     has_wind &= deck.inflow is not None and (deck.inflow.kind != "steady" or deck.wind.speed != 0)
     has_wind &= all(missing.name != "FileName_BTS" for missing in missing_files(deck))
-    return Run(
+    run = Run(
         case=case,
         seed=seed,
-        duration=plan.duration + plan.transient,
+        duration=(plan.duration or DURATION) + plan.transient,
         transient=plan.transient,
         step=plan.step,
         clearance=plan.clearance,
@@ -171,6 +181,20 @@ def _planned(
         and len(case.more_seas) == len(deck.sea.more_seas)
         and not any(map(differences, case.seas, (deck.sea.sea, *deck.sea.more_seas))),
         keeps_turbine=own and has_wind and not case.wind_speed,
+    )
+    return run if plan.event is None else _with_event(run, plan.event, assembly, plan.duration)
+
+
+def _with_event(run: Run, event: Event, assembly: OperatingPoints, duration: float | None) -> Run:
+    model, point = assembly.model, assembly.point_of(run.case)
+    require_possible(event, point)
+    start = 0.0 if isinstance(event, Release) else run.transient
+    duration = duration or event_duration(event, model, run.case, point)
+    if isinstance(event, WindEvent):
+        wind = event.table(model, run.case)
+        run = replace(run, uniform_wind=wind._replace(time=start + wind.time).text())
+    return replace(
+        run, event=event, transient=start, duration=start + duration, keeps_turbine=False
     )
 
 
@@ -242,7 +266,7 @@ def _libraries(
 
 def why_not_compared(runs: Sequence[Run], plan: Plan) -> str:
     """Return why the records cannot be compared with the model; empty if they can."""
-    if plan.duration < TEST_RUN:
+    if (plan.duration or DURATION) < TEST_RUN:
         return f"Records shorter than {TEST_RUN:g} s are not compared with the model."
     if any(run.keeps_turbine for run in runs):
         return (
@@ -467,6 +491,8 @@ def _description(run: Run, deck: Deck) -> str:
     options = "".join(f"{name} {free}\n" for name, free in run.switches)
     if run.intensity and run.grid_points != Settings.wind_grid:
         options += f"wind grid {run.grid_points}\n"
+    if run.event is not None:
+        options += f"event at {run.transient:g} s: {run.uniform_wind or run.event}\n"
     return (
         f"sea {seas}\nwind {wind}\nseed {run.seed}\nduration {run.duration:g} s\n"
         f"period {run.period:g} s\nstep {run.step:g} s\n"

@@ -15,7 +15,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.atomic import atomic_folder, safe_name
-from fowtio.errors import ModelError, require_type
+from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.openfast.turbsim import hub_wind
 from fowtio.formats.openfast.wind_files import read_wind_field, require_rotor_inside
@@ -24,7 +24,7 @@ from fowtio.formats.series.read import SeriesSource, read_timeseries
 from fowtio.formats.series.table import write_series_csv
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import openfast_unit
-from fowtio.progress import entry_point, log
+from fowtio.progress import log
 from fowtio.report.document import Document
 from fowtio.results.checks import all_alerts
 from model.environment.wind_field import WindField
@@ -33,63 +33,12 @@ DURATION = 3600.0  # s
 _SAMPLES_PER_PEAK = 12  # sampling then reduces the load ranges by (π / 12)² / 6 = 1.1 %
 _FEWEST_SAMPLES = 10
 _SAME_WIND = 0.02  # relative difference between the mean wind speeds of field and load case
-_INPUT_UNITS = {WAVE: "m", "RotorWind": "m/s"}
+HUB_WIND = "Wind1VelX"
+_INPUT_UNITS = {WAVE: "m", "RotorWind": "m/s", HUB_WIND: "m/s"}
 
 
-@entry_point
-def simulate(
-    model: Model,
-    case: LoadCase | str | None = None,
-    *,
-    duration: float | None = None,
-    step: float | None = None,
-    seed: int = 1,
-    waves: SeriesSource | None = None,
-    wind: str | Path | None = None,
-) -> TimeSeries:
-    """Return time series of all channels of a load case, with its nonlinear forces.
-
-    These are the drag of hull and lines, the catenaries, the controller, large rotations, and the
-    stall of parked and idling blades. The response is periodic. Unless given waves and wind repeat,
-    its first 200 s are a transient, as they are in OpenFAST.
-
-    Parameters
-    ----------
-    case : LoadCase or str, optional
-        A load case or the name of one of the study's; by default the first.
-    duration, step : float, optional
-        [s]. By default one hour, with a step that resolves the peaks of all channels. Given waves
-        have their own duration and step, and a given wind field has its own duration.
-    seed : int
-        Of the random phases of all that is not given.
-    waves : path, TimeSeries or DataFrame, optional
-        OpenFAST's wave file (.Elev), or a time series with the channel Wave1Elev. If that has
-        Azimuth, the rotor follows that.
-    wind : path, optional
-        A wind field of TurbSim (.bts, or .wnd with its .sum) that covers the rotor, and has the
-        mean wind speed of the load case at the hub.
-
-    Returns
-    -------
-    TimeSeries
-        Wave1Elev, RotorWind (the rotor-effective wind speed about its mean) and the channels, in
-        OpenFAST's units.
-
-    Raises
-    ------
-    ModelError
-        The inputs do not suit the load case, or the iteration does not converge.
-
-    Examples
-    --------
-    >>> model = fowtio.build("my_study/oc4.fowt")
-    >>> fowtio.simulate(model, "storm", duration=600.0, seed=2).to_pandas()["PtfmPitch"].max()
-    """
-    return simulated_series(_analysed(model, case), duration, step, seed, waves, wind)
-
-
-def _analysed(model: Model, case: LoadCase | str | None) -> LoadCaseResult:
-    require_type("model", model, Model, "the Model that fowtio.build(study) returns")
+def analysed_case(model: Model, case: LoadCase | str | None) -> LoadCaseResult:
+    """Return the analysis of one load case, by default the first of the study."""
     if not isinstance(case, LoadCase):
         cases = model.source.load_cases if model.source else ()
         case = named_case(cases, cases[0].name if cases and case is None else str(case))
@@ -133,15 +82,23 @@ def simulated_series(
         start=time[0] + (field.lead if field else 0.0),
     )
     log.info(f"simulating {time[-1] - time[0]:.0f} s of {result.case.name}")
-    series, outputs = simulate_channels(result, given), result.point.outputs
-    si_units = (*_INPUT_UNITS.values(), *outputs.units)
-    units, factors = zip(*map(openfast_unit, series, si_units), strict=True)
+    description = f"simulated response to load case {result.case.name}, seed {seed}"
+    return in_openfast_units(result, time, simulate_channels(result, given), description)
+
+
+def in_openfast_units(
+    result: LoadCaseResult, time: np.ndarray, series: dict[str, np.ndarray], description: str
+) -> TimeSeries:
+    """Return the time series of inputs and channels (t,) of a load case, given in SI units."""
+    outputs = result.point.outputs
+    si_units = _INPUT_UNITS | dict(zip(outputs.names, outputs.units, strict=True))
+    units, factors = zip(*(openfast_unit(name, si_units[name]) for name in series), strict=True)
     return TimeSeries(
         time=time,
         data=np.transpose(list(series.values())) * factors,
         names=tuple(series),
         units=units,
-        description=f"simulated response to load case {result.case.name}, seed {seed}",
+        description=description,
     )
 
 
@@ -188,7 +145,7 @@ def write_simulation_of(
     model: Model, folder: Path, case: str | None, seed: int, **given: Any
 ) -> Document:
     """Write the time series of `simulate` as OpenFAST's binary output and as CSV."""
-    result = _analysed(model, case)
+    result = analysed_case(model, case)
     name = result.case.name
     alerts = concerning(all_alerts(model, [result]), [name])
     require_plausible(alerts)

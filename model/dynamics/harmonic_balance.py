@@ -32,6 +32,16 @@ MAX_ITERATIONS = 250  # in each pass; ten suffice, unless a motion is both large
 _NEGLIGIBLE = 1e-2  # of the largest motion of the same unit; in head waves, sway is rounding noise
 _DEPTH = 150  # earlier iterations that Anderson's method combines
 _MIXING = 0.5  # share of the remaining correction that is applied
+PULL_DURATION = 120.0  # s at full scale, at the end of a period that has an `InitialPosition`
+_PULL_RISE = PULL_DURATION / 12  # s; before that duration, the pull is below 0.02 % of its peak
+
+
+@dataclass(frozen=True, eq=False)
+class InitialPosition:
+    """At time zero, k combinations `rows` (k, q) of the motion rest at `values` (k,)."""
+
+    rows: NDArray
+    values: NDArray
 
 
 @dataclass(frozen=True, eq=False)
@@ -55,6 +65,7 @@ def solve_periodic(
     position: NDArray,
     record: PeriodicRecord,
     results: Mapping[str, Any],
+    start: InitialPosition | None = None,
 ) -> PeriodicResponse:
     """Return the periodic response of forces to a record.
 
@@ -64,6 +75,8 @@ def solve_periodic(
         The static equilibrium of the forces.
     results : mapping
         The `Solution.forces` in the sea state of the record; see `Force.in_time`.
+    start : InitialPosition, optional
+        Further forces bring the motion there in the last `PULL_DURATION` of the period.
 
     Raises
     ------
@@ -95,13 +108,15 @@ def solve_periodic(
     def response(force: NDArray) -> NDArray:
         return (receptance @ force[..., None])[..., 0]
 
+    pulled = (lambda x: x) if start is None else _pull(start, receptance, record)
+
     def update(x: NDArray) -> NDArray:
-        return given + response(loads(x, weak=False))
+        return pulled(given + response(loads(x, weak=False)))
 
     motion = given = response(excitation)
     for tolerance in TOLERANCES:
         before, given = given, response(excitation + loads(motion, weak=True))
-        motion = _fixed_point(update, motion + given - before, dofs, tolerance)
+        motion = _fixed_point(update, pulled(motion + given - before), dofs, tolerance)
     channels: dict[str, Any] = {}
     for part, residual in residuals.items():
         for name, added in zip(part.names, residual.T[len(nonlinear[part]) :], strict=True):
@@ -124,6 +139,31 @@ def _linear_system(terms: LinearTerms, record: PeriodicRecord) -> tuple[NDArray,
     if terms.mean_force is not None:
         loads[0] = 2 * terms.mean_force
     return np.concatenate([static[None], receptance]), loads
+
+
+def _pull(
+    start: InitialPosition, receptance: NDArray, record: PeriodicRecord
+) -> Callable[[NDArray], NDArray]:
+    """Return a function that adds to a motion (f, q) the response that gives it a start.
+
+    Before time zero, the forces exp(t / τ) and t exp(t / τ) act along each row. Their phases differ
+    at every frequency, so together they can give any mode any position and velocity.
+    """
+    omega = record.omega
+    exponential = 1 / (1 - 1j * omega * _PULL_RISE * record.time_scale)
+    taper = np.cos(np.pi / 2 * omega / omega[-1]) ** 2  # their sudden end would ring (Gibbs)
+    along_rows = receptance @ start.rows.T
+    shapes = (taper * exponential, taper * exponential**2)
+    responses = np.dstack([shape[:, None, None] * along_rows for shape in shapes])
+
+    def state_at_zero(motion: NDArray) -> NDArray:
+        position = motion.real.sum(axis=0) - motion[0].real / 2
+        velocity = record.rate(motion).real.sum(axis=0)
+        return np.concatenate([start.rows @ position, start.rows @ velocity])
+
+    per_state = responses @ np.linalg.inv(state_at_zero(responses))
+    wanted = np.concatenate([start.values, np.zeros_like(start.values)])
+    return lambda motion: motion + per_state @ (wanted - state_at_zero(motion))
 
 
 def _fixed_point(

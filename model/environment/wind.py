@@ -25,6 +25,7 @@ COMPONENT_RATIOS = _COMPONENTS[:, 0]
 # In nearly calm air the standard deviation exceeds the mean speed. It stays below this value, also
 # in the extreme turbulence of class A+.
 _CALM_SIGMA = 3.5  # m/s
+GUST_DURATION = 10.5  # s, of the extreme operating gust
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -196,6 +197,25 @@ def _turbulence_scale(hub_height: float) -> float:
     It is 0.7 z up to 60 m and 42 m above (IEC 61400-1 ed. 3, equation 5).
     """
     return 0.7 * min(hub_height, 60.0)
+
+
+def gust_magnitude(
+    turbulence_class: str, wind_class: str, speed: float, hub_height: float, diameter: float
+) -> float:
+    """Return V_gust [m/s] of the extreme operating gust (IEC 61400-1 ed. 3, section 6.3.2.2).
+
+    `speed` is that at the hub [m/s]; the height and the diameter of the rotor are in metres.
+    """
+    one_year_extreme = 0.8 * 1.4 * REFERENCE_SPEED[wind_class]
+    sigma = turbulence_sigma(turbulence_class, "NTM", speed)
+    over_rotor = 3.3 * sigma / (1 + 0.1 * diameter / _turbulence_scale(hub_height))
+    return min(1.35 * (one_year_extreme - speed), over_rotor)
+
+
+def operating_gust(time: NDArray, magnitude: float) -> NDArray:
+    """Return what the gust of `gust_magnitude` adds to the wind speed [m/s] at times (t,) [s]."""
+    phase = np.pi * np.clip(time / GUST_DURATION, 0.0, 1.0)
+    return -0.37 * magnitude * np.sin(3 * phase) * (1 - np.cos(2 * phase))
 
 
 def standard_deviation(wind: WindState) -> float:

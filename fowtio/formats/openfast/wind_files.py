@@ -6,6 +6,7 @@ import re
 import struct
 from dataclasses import replace
 from pathlib import Path
+from typing import NamedTuple
 
 import numpy as np
 
@@ -50,12 +51,48 @@ def require_rotor_inside(field: WindField, diameter: float, lateral: float = 0.0
         )
 
 
-def read_uniform_wind(path: Path) -> np.ndarray:
-    """Return the columns (9, t) of a uniform wind file, in its units.
+class UniformWindTable(NamedTuple):
+    """The columns (t,) of a uniform wind file, in its units: s, m/s and degrees."""
 
-    They are time, speed, direction, vertical speed, horizontal linear shear, power-law exponent,
-    vertical linear shear, gust speed and upflow angle, which is optional.
-    """
+    time: np.ndarray
+    speed: np.ndarray
+    direction: np.ndarray
+    vertical_speed: np.ndarray
+    horizontal_shear: np.ndarray
+    exponent: np.ndarray
+    vertical_shear: np.ndarray
+    gust: np.ndarray
+    upflow: np.ndarray
+
+    @property
+    def hub_speed(self) -> np.ndarray:
+        """The wind speed (t,) of a hub at the reference height [m/s]."""
+        return self.speed + self.gust
+
+    @property
+    def other_changes(self) -> list[str]:
+        """What the table has beside a varying speed with a constant power law."""
+        present = {
+            "a wind direction": self.direction.any(),
+            "upflow": self.vertical_speed.any() or self.upflow.any(),
+            "linear shear": self.horizontal_shear.any() or self.vertical_shear.any(),
+            "a varying shear exponent": np.ptp(self.exponent) > 0,
+        }
+        return [name for name, is_present in present.items() if is_present]
+
+    def text(self) -> str:
+        """Return the lines of the file."""
+        rows = (" ".join(f"{value:.9g}" for value in row) for row in zip(*self, strict=True))
+        return "\n".join([f"! {' '.join(self._fields)}", *rows])
+
+
+def is_uniform_wind(path: Path) -> bool:
+    """Whether a wind file is text. The suffix .wnd also belongs to binary wind fields."""
+    return path.suffix.lower() != ".bts" and b"\0" not in read_bytes(path)[: _BLADED_HEADER.size]
+
+
+def read_uniform_wind(path: Path) -> UniformWindTable:
+    """Read a uniform wind file, whose last column is optional; raise FormatError."""
     rows: list[list[float]] = []
     for line, text in enumerate(read_lines(path), start=1):
         if not (cells := re.split("[!#%]", text)[0].strip()):
@@ -66,7 +103,7 @@ def read_uniform_wind(path: Path) -> np.ndarray:
         rows.append([*row, 0.0][:9])
     if not rows:
         raise FormatError(path, None, "rows of time, wind speed, direction and shear", "none")
-    return np.transpose(rows)
+    return UniformWindTable(*np.transpose(rows))
 
 
 def _read_bladed_field(path: Path) -> WindField:

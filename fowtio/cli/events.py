@@ -1,0 +1,64 @@
+"""The options that name an event, for `simulate` and `openfast`."""
+
+from math import radians
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from fowtio.cli.options import option
+
+if TYPE_CHECKING:
+    from fowtio.events import Event
+
+RELEASE = Annotated[
+    list[str] | None, option("event: free decay from an offset [m, deg], as heave=3; repeatable")
+]
+GUST = Annotated[
+    str | None, option("event: extreme operating gust of class A+, A, B or C, or its V_gust [m/s]")
+]
+WIND_STEP = Annotated[float | None, option("event: lasting change of the wind speed [m/s]")]
+SHUTDOWN = Annotated[
+    float | None, option("event: loss of torque, and pitch to feather at this rate [deg/s]")
+]
+
+
+def named_event(
+    release: list[str] | None,
+    gust: str | None,
+    wind_step: float | None,
+    shutdown: float | None,
+    uniform_wind: Path | None,
+) -> "Event | None":
+    """Return the event of the options, if there is one."""
+    from fowtio import events
+    from fowtio.formats.text import is_number, number
+
+    named: list[Event] = []
+    if release:
+        named.append(events.Release(**dict(map(_offset, release))))
+    if gust is not None:
+        named.append(events.OperatingGust(number(gust) if is_number(gust) else gust.upper()))
+    if wind_step is not None:
+        named.append(events.WindStep(wind_step))
+    if shutdown is not None:
+        named.append(events.Shutdown(radians(shutdown)))
+    if uniform_wind is not None:
+        named.append(events.UniformWind(uniform_wind))
+    if len(named) > 1:
+        raise typer.BadParameter(f"give one event, not {' and '.join(e.name for e in named)}")
+    return named[0] if named else None
+
+
+def _offset(text: str) -> tuple[str, float]:
+    """Return the degree of freedom and the offset [m, rad] of a text such as "pitch=4"."""
+    from fowtio.formats.text import is_number, number
+    from model.conventions import PLATFORM_DOFS, dof_unit
+
+    dof, _, value = text.lower().replace(" ", "").partition("=")
+    if dof not in PLATFORM_DOFS or not is_number(value):
+        raise typer.BadParameter(
+            f"found {text!r}; expected one of {', '.join(PLATFORM_DOFS)} and a number, as heave=3",
+            param_hint="--release",
+        )
+    return dof, radians(number(value)) if dof_unit(dof) == "rad" else number(value)

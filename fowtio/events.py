@@ -1,0 +1,211 @@
+"""Events that begin at time zero: a release, a change of the wind, or a shutdown.
+
+An event is one value, which `fowtio.simulate` and the runs of OpenFAST both take.
+"""
+
+from __future__ import annotations
+
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+from typing import ClassVar
+
+import numpy as np
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import named_case
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.wind import shear_exponent
+from fowtio.errors import ModelError, require_type
+from fowtio.formats.openfast.wind_files import UniformWindTable, read_uniform_wind
+from model.environment.sea import SeaState
+from model.environment.wind import GUST_DURATION, gust_magnitude, operating_gust
+
+EVENT_STEP = 0.05  # s; it misses a peak of the first tower mode by 0.3 %
+SETTLING = 200.0  # s before an event, in which the response to the waves builds up
+FEATHER = np.pi / 2  # rad
+_AFTERMATH = 200.0  # s after the last change of an input; it includes the first swing in surge
+_DECAY_PERIODS = 8
+_LONGEST_DECAY = 3600.0  # s; an unmoored floater has no period of surge
+_LARGEST_ANGLE = 0.5  # rad; larger angles and rates per second were probably meant in degrees
+
+
+@dataclass(frozen=True, kw_only=True)
+class Release:
+    """A free decay: the platform starts at rest, at these offsets from its equilibrium [m, rad]."""
+
+    name: ClassVar[str] = "release"
+    surge: float = 0.0
+    sway: float = 0.0
+    heave: float = 0.0
+    roll: float = 0.0
+    pitch: float = 0.0
+    yaw: float = 0.0
+
+    def __post_init__(self) -> None:
+        if not self.offsets or not np.isfinite(list(self.offsets.values())).all():
+            raise ModelError("a release needs a finite offset other than zero, such as heave=3")
+        angle = max(abs(self.roll), abs(self.pitch), abs(self.yaw))
+        if angle > _LARGEST_ANGLE:
+            raise ModelError(
+                f"the release has an angle of {angle:.3g} rad ({np.degrees(angle):.0f}°); expected"
+                f" at most {_LARGEST_ANGLE} rad, because the hydrostatics are linear"
+            )
+
+    @property
+    def offsets(self) -> dict[str, float]:
+        """The offsets other than zero, by degree of freedom."""
+        return {dof: offset for dof, offset in asdict(self).items() if offset}
+
+
+@dataclass(frozen=True)
+class OperatingGust:
+    """The extreme operating gust of IEC 61400-1.
+
+    Attributes
+    ----------
+    magnitude : str or float
+        The turbulence class "A+", "A", "B" or "C", or else the standard's V_gust itself [m/s].
+    """
+
+    name: ClassVar[str] = "gust"
+    magnitude: str | float
+
+    def __post_init__(self) -> None:
+        is_speed = not isinstance(self.magnitude, str) and 0 < self.magnitude < np.inf
+        if not is_speed and self.magnitude not in ("A+", "A", "B", "C"):
+            raise ModelError(
+                f"the gust is {self.magnitude!r}; expected A+, A, B, C or a positive speed in m/s"
+            )
+
+    def table(self, model: Model, case: LoadCase) -> UniformWindTable:
+        """Return the wind; the gust is the same at all heights."""
+        magnitude, turbine = self.magnitude, model.structure
+        if isinstance(magnitude, str):
+            classes = magnitude, model.options.wind_class.upper()
+            diameter = turbine.rotor.diameter
+            magnitude = gust_magnitude(*classes, case.wind_speed, turbine.hub_height, diameter)
+        time = np.linspace(0.0, GUST_DURATION, round(GUST_DURATION / EVENT_STEP) + 1)
+        return _steady_table(model, case, time)._replace(gust=operating_gust(time, magnitude))
+
+
+@dataclass(frozen=True)
+class WindStep:
+    """A sudden and lasting `change` of the wind speed at the hub [m/s]."""
+
+    name: ClassVar[str] = "wind_step"
+    change: float
+
+    def table(self, model: Model, case: LoadCase) -> UniformWindTable:
+        """Return the wind, which changes within one time step."""
+        speed = case.wind_speed + np.array([0.0, self.change])
+        if not 0 < speed[1] < np.inf:
+            raise ModelError(f"the wind step ends at {speed[1]:g} m/s; expected a positive speed")
+        return _steady_table(model, case, np.array([0.0, EVENT_STEP]))._replace(speed=speed)
+
+
+@dataclass(frozen=True)
+class UniformWind:
+    """A uniform wind file of InflowWind at `path`, whose reference height is that of the hub.
+
+    Its first row replaces the wind speed and the shear of the load case.
+    """
+
+    name: ClassVar[str] = "wind"
+    path: str | Path
+
+    def table(self, model: Model, case: LoadCase) -> UniformWindTable:
+        """Return the wind of the file."""
+        return read_uniform_wind(Path(self.path))
+
+
+@dataclass(frozen=True)
+class Shutdown:
+    """The generator loses its torque, and the blades turn to 90° at a `pitch_rate` [rad/s]."""
+
+    name: ClassVar[str] = "shutdown"
+    pitch_rate: float
+
+    def __post_init__(self) -> None:
+        if not 0 < self.pitch_rate <= _LARGEST_ANGLE:
+            raise ModelError(
+                f"the pitch rate is {self.pitch_rate:.3g} rad/s ({np.degrees(self.pitch_rate):.3g}"
+                f"°/s); expected more than 0 and at most {_LARGEST_ANGLE} rad/s"
+            )
+
+
+WindEvent = OperatingGust | WindStep | UniformWind
+Event = Release | WindEvent | Shutdown
+
+
+def _steady_table(model: Model, case: LoadCase, time: np.ndarray) -> UniformWindTable:
+    calm = UniformWindTable(time, *np.zeros((8, len(time))))
+    return calm._replace(
+        speed=np.full(len(time), case.wind_speed),
+        exponent=np.full(len(time), shear_exponent(case, model.shear)),
+    )
+
+
+def event_case(model: Model, case: LoadCase | str | None, event: Event) -> LoadCase:
+    """Return the conditions before an event: a load case without its turbulence.
+
+    Without a load case the water is still. The air is then calm in a release, and other events
+    have the wind of the study's first load case in operation.
+
+    Raises
+    ------
+    ModelError
+        The load case is unknown, or the event needs an operating turbine.
+    """
+    require_type("event", event, Event, "an event of fowtio.events, such as Release(heave=3.0)")
+    cases = model.source.load_cases if model.source else ()
+    if isinstance(case, str):
+        case = named_case(cases, case)
+    elif case is None:
+        still = SeaState(kind="still")
+        case = LoadCase(name="still_water", wind_speed=0.0, turbulence=None, sea=still)
+        operating = [c for c in cases if c.wind_speed and not c.parked]
+        if operating and not isinstance(event, Release):
+            case = replace(operating[0], name=case.name, sea=still, more_seas=(), current=None)
+    if isinstance(event, UniformWind):
+        wind = event.table(model, case)
+        if wind.hub_speed.min() <= 0 or wind.time[0] < 0:
+            raise ModelError(f"{event.path}: expected positive wind speeds at times of 0 or more")
+        case = replace(case, wind_speed=float(wind.hub_speed[0]), shear=float(wind.exponent[0]))
+    if not isinstance(event, Release) and (case.parked or not case.wind_speed):
+        raise ModelError(
+            f"the turbine is parked in load case {case.name!r}; this event needs a load case with"
+            " wind and an operating turbine"
+        )
+    return replace(case, turbulence=None)
+
+
+def require_possible(event: Event, point: OperatingPoint) -> None:
+    """Raise ModelError unless the model has the motions or the controller that an event needs."""
+    if isinstance(event, Release):
+        for dof in event.offsets:
+            if dof not in point.system.dofs or dof in point.system.constrained:
+                raise ModelError(f"{dof} cannot be released; add it to the DOFs of the study")
+    elif point.controlled is None:
+        raise ModelError(
+            "this event needs a turbine with its controller; name one in ServoDyn's file or as the"
+            " ControllerFile of the study"
+        )
+
+
+def event_duration(event: Event, model: Model, case: LoadCase, point: OperatingPoint) -> float:
+    """Return a duration [s] that shows the response to an event."""
+    if isinstance(event, Shutdown):
+        return _AFTERMATH
+    if isinstance(event, Release):
+        period = max(_natural_period(point, dof) for dof in event.offsets)
+        return float(np.ceil(min(_DECAY_PERIODS * period, _LONGEST_DECAY)))
+    wind = event.table(model, case)
+    has_changed = np.diff(wind[1:]).any(axis=0)  # many files repeat their last row much later
+    return _AFTERMATH + float(np.floor(wind.time[1:][has_changed].max(initial=0.0)))
+
+
+def _natural_period(point: OperatingPoint, dof: str) -> float:
+    """Return the period [s] of the mode that a degree of freedom leads; infinite without one."""
+    frequency = dict(zip(point.modes.names, point.modes.frequency, strict=True)).get(dof)
+    return 2 * np.pi / frequency if frequency else np.inf

@@ -1,0 +1,138 @@
+"""What is printed and written for an event: time series, figure, extremes, and the decay."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import partial
+from typing import Any
+
+import numpy as np
+from scipy.signal import periodogram
+
+from fowtio.alerts import Alert
+from fowtio.analysis.load_case import LoadCase
+from fowtio.atomic import safe_name
+from fowtio.events import Event, Release
+from fowtio.export.fmu.omissions import has_waves
+from fowtio.formats.openfast.output import write_outb
+from fowtio.formats.series.table import write_series_csv
+from fowtio.formats.timeseries import TimeSeries
+from fowtio.formats.units import channel_unit
+from fowtio.report.chart import HALF, Chart, Curve, Panel, linear_axis, single_panel
+from fowtio.report.document import Block, Document, Figures, Section
+from fowtio.report.drawing import Drawing
+from fowtio.report.quantities import panel_label
+from fowtio.report.table import ROW, Table, columns
+from fowtio.results.simulation import HUB_WIND
+from model.loads.channels import MOTION_CHANNELS
+from model.timeseries.decay import free_decay
+
+_OF_FLOATER = ("PtfmSurge", "PtfmPitch", "TwrBsMyt", "NcIMUTAxs")
+_OF_ROTOR = (HUB_WIND, "RotSpeed", "BldPitch1", "RtAeroFxh")
+
+
+def event_document(
+    event: Event, case: LoadCase, series: TimeSeries, seed: int, alerts: Sequence[Alert] = ()
+) -> Document:
+    """Return the report of a time series that begins with an event, from any program."""
+    stem = f"{event.name}_{safe_name(case.name)}"
+    if has_waves(case):
+        stem += f"_seed{seed}"
+    wind = f"steady wind of {case.wind_speed:g} m/s" if case.wind_speed else "calm air"
+    water = f"the waves of load case {case.name}" if has_waves(case) else "still water"
+    title = f"{event.name.replace('_', ' ').capitalize()}, starting in {wind} and {water}"
+    released = list(event.offsets) if isinstance(event, Release) else []
+    wanted = [MOTION_CHANNELS[dof][0] for dof in released]
+    wanted += [*_OF_ROTOR, *_OF_FLOATER] if case.wind_speed else _OF_FLOATER
+    shown = [name for name in dict.fromkeys(wanted) if name in series.names]
+    decays, decay_blocks = _decays(series, released)
+    chart = Chart(panels=[_channel_panel(series, name) for name in shown], columns=2)
+    drawing = Drawing(name=stem, group="event", title="Time series", caption=title, figure=chart)
+    all_extremes = _extremes_table(series, series.names)
+    return Document(
+        title=title,
+        name=stem,
+        alerts=alerts,
+        summary=[*decay_blocks, _extremes_table(series, shown)],
+        details=[all_extremes],
+        sections=[Section(title, [Figures(group="event"), *decay_blocks, all_extremes])],
+        drawings=lambda: [drawing],
+        attachments={
+            f"{stem}.csv": partial(write_series_csv, series),
+            f"{stem}.outb": partial(write_outb, series),
+        },
+        data={
+            "load_case": case.name,
+            "event": event.name,
+            "extremes": {
+                name: _extremes(series, name, _to_si(series, name)) for name in series.names
+            },
+            "decays": decays,
+        },
+    )
+
+
+def time_panel(title: str, curves: Sequence[Curve]) -> Panel:
+    """Return curves over time, on an axis that need not include zero."""
+    axis = linear_axis(np.concatenate([curve.y for curve in curves]), zero=False)
+    return single_panel(title, curves, "Time [s]", axis, width=HALF, height=110)
+
+
+def _channel_panel(series: TimeSeries, name: str) -> Panel:
+    quantity = "Wind speed" if name == HUB_WIND else panel_label(name)
+    curve = Curve(x=series.time, y=series.channel(name))
+    return time_panel(f"{quantity} [{series.unit(name)}]", [curve])
+
+
+def _to_si(series: TimeSeries, name: str) -> float:
+    known = channel_unit(series.unit(name))
+    return known[1] if known else 1.0
+
+
+def _extremes(series: TimeSeries, name: str, factor: float = 1.0) -> dict[str, float]:
+    values = factor * series.channel(name).astype(float)
+    return {
+        "start": values[0],
+        "minimum": values.min(),
+        "time_of_minimum": series.time[values.argmin()],
+        "maximum": values.max(),
+        "time_of_maximum": series.time[values.argmax()],
+    }
+
+
+def _extremes_table(series: TimeSeries, names: Sequence[str]) -> Table:
+    heads = columns(
+        f"Channel | Unit | Start [{ROW}] | Minimum [{ROW}] | at [s:.1f]",
+        f"Maximum [{ROW}] | at [s:.1f]",
+    )
+    rows = tuple((name, series.unit(name), *_extremes(series, name).values()) for name in names)
+    return Table(name="extremes", title="Extremes", columns=heads, rows=rows)
+
+
+def _decays(series: TimeSeries, dofs: Sequence[str]) -> tuple[Mapping[str, Any], list[Block]]:
+    """Return the fits of the released motions in SI units, and a sentence on each motion."""
+    fits = {}
+    sentences: list[Block] = []
+    for dof in dofs:
+        name = MOTION_CHANNELS[dof][0]
+        hertz, density = periodogram(series.channel(name), 1 / series.time[1])
+        guess = 1 / hertz[1 + density[1:].argmax()]
+        try:
+            decay = free_decay(series.time, series.channel(name), guess)
+            defect = decay.defect
+        except ValueError as error:
+            defect = str(error)
+        if defect:
+            sentences.append(f"The period and damping of {dof} are not given: {defect}.")
+            continue
+        fits[dof] = {
+            "period_s": decay.period,
+            "linear_damping": decay.linear,
+            "quadratic_damping": decay.quadratic / _to_si(series, name),
+        }
+        sentences.append(
+            f"The period of {dof} is {decay.period:.4g} s. Its damping ratio is"
+            f" {100 * decay.linear:z.2f} % (linear), plus {100 * decay.quadratic:.3g} % per"
+            f" {series.unit(name)} of amplitude (quadratic)."
+        )
+    return fits, sentences
