@@ -29,6 +29,7 @@ typedef struct {
 typedef struct {
     double *column;
     double sensed[SENSORS], rate[EXTRAS];
+    fw_rotor_flow flow;
 } fw_moment;
 
 typedef struct {
@@ -281,6 +282,19 @@ static double fw_relative_wind(const fw_model *m, const fw_moment *p)
     return fw_scheduled(m, factors, FACTOR_WIND) * (wind + p->sensed[SENSED_WIND]) + fw_scheduled(m, factors, FACTOR_OFFSET);
 }
 
+/* The loads of the linear models per blade pitch hold near the operating point only. In a shutdown they fade out, which leaves
+   the thrust and torque of the tables. */
+static void fw_fade_pitch(const fw_model *m, fw_moment *p)
+{
+    const fw_rotor *r = &m->d.rotor;
+    const int column = r->column[ROTOR_PITCH];
+    const double mean_pitch = fw_blend(m->d.point[m->v->point].start[column], m->d.point[fw_last_point(m)].start[column], m->v->weight);
+    const double gust = m->d.wind_column < 0 ? 0.0 : p->column[m->d.wind_column];
+    const double wind = fmax(gust, fw_scheduled(m, m->d.wind_speed, 0)); /* a lull is no shutdown */
+    p->flow.braking = fw_braking(r, fw_scheduled(m, r->speed, 0), wind, p->flow.pitch);
+    p->column[column] = fw_blend(p->flow.pitch, mean_pitch, p->flow.braking);
+}
+
 /* Columns of the rotor, and the rates of its states. */
 static void fw_turn_rotor(const fw_model *m, fw_moment *p)
 {
@@ -308,6 +322,8 @@ static void fw_turn_rotor(const fw_model *m, fw_moment *p)
     if (r->sensed_column >= 0) p->column[r->sensed_column] = p->sensed[SENSED_WIND];
     p->rate[X_SPEED] = (value[ROTOR_MOMENT] - value[ROTOR_TORQUE] * r->torque_ratio) / r->inertia;
     p->rate[X_AZIMUTH] = speed;
+    p->flow.ratio = ratio, p->flow.pitch = value[ROTOR_PITCH], p->flow.pressure = pressure;
+    if (m->d.blade.row) fw_fade_pitch(m, p);
 }
 
 /* Add the columns and rates that depend on the sensed rows and the extra states. */
@@ -564,6 +580,32 @@ static double fw_line_drag_tension(fw_model *m, int k, const double *change)
     return gain * change[fast] + (gain > -fabs(growth) && envelope > 0.0 ? slope * x * (x * change[fast] + y * change[quadrature]) / envelope : 0.0);
 }
 
+/* The root moment BLADE_EDGE or BLADE_FLAP of a rigid blade 1, from the air, its inertia and its weight. */
+static double fw_rigid_root_moment(const fw_model *m, const fw_moment *p, int component)
+{
+    const fw_rotor *r = &m->d.rotor;
+    const fw_blade *b = &m->d.blade;
+    const double speed = fw_extra(m, X_SPEED), azimuth = fw_extra(m, X_AZIMUTH), pitch = p->flow.pitch;
+    const double in_plane = p->column[r->column[ROTOR_MOMENT]] / FW_BLADES
+                            - b->inertia * p->rate[X_SPEED]
+                            + b->weight * cos(b->tilt) * sin(azimuth);
+    const double out_of_plane = fw_coefficient(&b->moment, p->flow.ratio, pitch) * p->flow.pressure * r->radius
+                                - b->inertia * speed * speed * sin(b->cone)
+                                + b->weight * (cos(b->tilt) * sin(b->cone) * cos(azimuth) - sin(b->tilt) * cos(b->cone));
+    if (component == BLADE_EDGE) return in_plane * cos(pitch) - out_of_plane * sin(pitch);
+    return in_plane * sin(pitch) + out_of_plane * cos(pitch);
+}
+
+/* An output in a shutdown, given that of the linear models, whose blades do not turn to feather. */
+static double fw_braking_output(const fw_model *m, int row, double linear)
+{
+    const fw_moment *now = &m->now;
+    int k;
+    for (k = BLADE_EDGE; k <= BLADE_FLAP; k++)
+        if (m->d.blade.row[k] == row) return fw_blend(linear, fw_rigid_root_moment(m, now, k), now->flow.braking);
+    return m->d.blade.row[BLADE_PITCH] == row ? now->flow.pitch : linear;
+}
+
 /* One output. Only the rows that the importer asks for are computed. */
 static double fw_output(fw_model *m, int row)
 {
@@ -577,7 +619,7 @@ static double fw_output(fw_model *m, int row)
     for (k = 0; k < m->d.periodic.blades; k++, blade += 3)
         if (blade[0] == row)
             value += fw_linear_output(m, blade[1]) * cos(fw_extra(m, X_AZIMUTH)) + fw_linear_output(m, blade[2]) * sin(fw_extra(m, X_AZIMUTH));
-    return value;
+    return m->now.flow.braking > 0.0 ? fw_braking_output(m, row, value) : value;
 }
 
 static void fw_derivatives(fw_model *m, double *out)

@@ -67,6 +67,7 @@ typedef struct {
     fw_line_drag line_drag;
     fw_periodic periodic;
     fw_rotor rotor;
+    fw_blade blade;
     fw_controller controller;
 } fw_data;
 
@@ -195,6 +196,7 @@ static int fw_load(fw_file *f, fw_data *d)
     if (fw_find_record(f, "periodic.order")) fw_load_periodic(f, d, &d->periodic);
     d->has_rotor = fw_find_record(f, "rotor.column") != NULL;
     if (d->has_rotor) fw_load_rotor(f, d->columns, d->points, &d->rotor);
+    if (d->has_rotor && fw_find_record(f, "blade.row")) fw_load_blade(f, d->rows, &d->blade);
     if (d->has_rotor && fw_find_record(f, "control.start")) fw_load_controller(f, d->columns, d->points, &d->controller);
     d->range_column = fw_index(f, "range.column", -1, d->columns);
     d->reaches = fw_length(f, "range.reach", 0, 0);

@@ -1,4 +1,4 @@
-/* The nonlinear rotor: coefficients, dynamic inflow and drivetrain; see RotorTable in fowtio/export/fmu/tables.py. */
+/* The nonlinear rotor: coefficients, dynamic inflow and drivetrain; see FmuRotor in fowtio/export/fmu/tables.py. */
 #ifndef FOWTIO_ROTOR_H
 #define FOWTIO_ROTOR_H
 
@@ -6,6 +6,9 @@
 
 #define FW_MINIMUM_WIND 0.5 /* m/s; keeps the tip-speed ratio finite */
 #define FW_WAKE_ITERATIONS 3
+#define FW_BRAKING_BEGINS 0.02 /* negative torque coefficients; power production has up to +0.07 */
+#define FW_BRAKING_FULL 0.06
+#define FW_BLADES 3.0 /* other rotors have no outputs of root moments */
 
 /* One quantity on a uniform grid of tip-speed ratio and blade pitch. */
 typedef struct {
@@ -25,6 +28,21 @@ typedef struct {
     int has_wake;
     double wake_time, wake_ratio, wake_feedthrough;
 } fw_rotor;
+
+enum { BLADE_EDGE, BLADE_FLAP, BLADE_PITCH, BLADE_ROWS };
+
+/* See RigidBlade in model/turbine/control/stopping.py. */
+typedef struct {
+    const int *row; /* outputs BLADE_...; -1 for one that is missing */
+    fw_table moment;
+    double inertia, weight, tilt, cone;
+} fw_blade;
+
+/* The condition in which the rotor's tables were read. */
+typedef struct {
+    double ratio, pitch, pressure;
+    double braking; /* see fw_braking */
+} fw_rotor_flow;
 
 static void fw_load_table(fw_file *f, const char *group, fw_table *t)
 {
@@ -57,6 +75,16 @@ static void fw_load_rotor(fw_file *f, int columns, int points, fw_rotor *r)
     r->wake_feedthrough = fw_real(f, "wake.feedthrough");
 }
 
+static void fw_load_blade(fw_file *f, int rows, fw_blade *b)
+{
+    b->row = fw_indices(f, "blade.row", BLADE_ROWS, -1, rows);
+    fw_load_table(f, "blade.moment", &b->moment);
+    b->inertia = fw_real(f, "blade.inertia");
+    b->weight = fw_real(f, "blade.weight");
+    b->tilt = fw_real(f, "blade.tilt");
+    b->cone = fw_real(f, "blade.cone");
+}
+
 /* Bilinear within the grid, and constant beyond it. */
 static double fw_coefficient(const fw_table *t, double ratio, double pitch)
 {
@@ -66,6 +94,13 @@ static double fw_coefficient(const fw_table *t, double ratio, double pitch)
     x -= (int)x;
     y -= (int)y;
     return fw_blend(fw_blend(low[0], low[1], y), fw_blend(high[0], high[1], y), x);
+}
+
+/* From 0 in power production to 1 in a shutdown: how hard a blade pitch would brake the rotor at its operating speed. */
+static double fw_braking(const fw_rotor *r, double operating_speed, double wind, double pitch)
+{
+    const double torque = fw_coefficient(&r->torque, operating_speed * r->radius / wind, pitch);
+    return fw_clip((-torque - FW_BRAKING_BEGINS) / (FW_BRAKING_FULL - FW_BRAKING_BEGINS), 0.0, 1.0);
 }
 
 static double fw_induction(const fw_rotor *r, double speed, double wind, double pitch)

@@ -56,6 +56,7 @@ from model.state_space.tension_table import TensionTable, tension_table
 from model.state_space.wind_filter import averaging_filter
 from model.system.assemble import System, to_platform
 from model.system.response import Response, solve
+from model.turbine.control.stopping import StoppingRotor
 from model.turbine.structure.kinematics import ROOT_CHANNELS
 
 HEIGHTS = (0.0, 0.5, 1.0, 2.0, 4.0, 8.0)  # of the load case's waves, for which drag is solved
@@ -109,7 +110,7 @@ def inside_of(
 ) -> FmuTables:
     """Return all tables; that of the tensions covers a reach (6,) unless this is None."""
     result, points = solved[own].result, [each.result.point for each in solved]
-    sea, rotor, measured = "sea" in groups, _rotor(points, own, controller), None
+    sea, rotor, measured = "sea" in groups, _rotor(result.model, points, own, controller), None
     if "wind" in groups and result.point.rotor and (rotor is not None or len(points) > 1):
         winds = [(nominal_wind(result.model, p.wind_speed), p.rotor) for p in points if p.rotor]
         measured = np.stack([averaging_filter(wind, blades) for wind, blades in winds])
@@ -376,16 +377,24 @@ def _periodic(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
     )
 
 
-def _rotor(points: Sequence[OperatingPoint], own: int, controller: bool) -> FmuRotor | None:
+def _rotor(
+    model: Model, points: Sequence[OperatingPoint], own: int, controller: bool
+) -> FmuRotor | None:
     """Rotor of a turbine whose deck has a controller; None for another."""
     if (controlled := points[own].controlled) is None:
         return None
+    performance = controlled.performance(controlled.within)
+    stopping = None
+    if model.aerodynamics is not None:
+        blades = model.aerodynamics.blade_elements(model.rotor)
+        stopping = StoppingRotor(blades, points[own].structure, performance)
     return rotor_table(
         [point.rotor_in_wind for point in points],
         [point.wind_speed for point in points],
-        controlled.performance(controlled.within),
+        performance,
         controller=controller,
         step=longest_part(points[own]),
+        stopping=stopping,
     )
 
 

@@ -14,14 +14,20 @@ from model.state_space.line_drag import LineDrag
 from model.state_space.tension_table import TensionTable
 from model.turbine.aero.performance import RotorPerformance
 from model.turbine.control.closed_loop import RotorInWind
-from model.turbine.control.simulation import RotorStep, steady_state
-from model.turbine.control.time_step import Wake
+from model.turbine.control.simulation import (
+    RotorStep,
+    coefficient_table,
+    steady_state,
+    uniform_grid,
+)
+from model.turbine.control.stopping import RigidBlade, StoppingRotor, continued
+from model.turbine.control.time_step import CoefficientTable, Wake
 
 DRIFT_STEP = 0.05  # rad/s, of the table of slow drift
 DRIFT_TOP = 2.5  # rad/s, the highest difference frequency
 REPEAT_PERIOD = 3600.0  # s, after which internal sea and wind repeat
 SEA_TOP = 1.0  # Hz
-ROTOR_CELLS = 101  # values of the coefficients in each direction
+ROTOR_CELLS = (100, 100)  # into which the performance table is divided
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -122,9 +128,7 @@ class FmuRotor:
 
     Attributes
     ----------
-    tip_speed_ratio, pitch : (t,), (p,) array
-        Evenly spaced [-], [rad].
-    thrust, torque, known_torque : (t, p) array
+    thrust, torque, known_torque : CoefficientTable
         Coefficients [-]; the last is that of the controller's wind estimator.
     radius, pressure_area : float
         [m], half the air density times the disk area [kg/m].
@@ -142,13 +146,13 @@ class FmuRotor:
         The controller; None: pitch and torque are inputs.
     control_start : (k, s) array
         States of rotor and controller at each operating point, the rotor speed first.
+    blade : RigidBlade or None
+        Gives the root moments in a shutdown; None without blade data.
     """
 
-    tip_speed_ratio: np.ndarray
-    pitch: np.ndarray
-    thrust: np.ndarray
-    torque: np.ndarray
-    known_torque: np.ndarray
+    thrust: CoefficientTable
+    torque: CoefficientTable
+    known_torque: CoefficientTable
     radius: float
     pressure_area: float
     inertia: float
@@ -159,6 +163,7 @@ class FmuRotor:
     wake: Wake | None
     control: RotorStep | None
     control_start: np.ndarray
+    blade: RigidBlade | None
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -232,6 +237,7 @@ def rotor_table(
     *,
     controller: bool,
     step: float,
+    stopping: StoppingRotor | None = None,
 ) -> FmuRotor:
     """Rotor and drivetrain of a controlled turbine.
 
@@ -245,11 +251,9 @@ def rotor_table(
         Whether the controller acts inside.
     step : float
         Of the controller [s].
+    stopping : StoppingRotor, optional
+        Continues the coefficients to feather and standstill.
     """
-    ratio = np.linspace(
-        performance.tip_speed_ratio[0], performance.tip_speed_ratio[-1], ROTOR_CELLS
-    )
-    pitch = np.linspace(performance.pitch[0], performance.pitch[-1], ROTOR_CELLS)
     rotor, wind_speed = winds[0].rotor, [wind.speed for wind in winds]
     states, known = steady_state(rotor, wind_speed, step)[0].T, rotor.known or performance
     control = RotorStep(rotor, step)
@@ -257,14 +261,22 @@ def rotor_table(
         (wind.wind_factor, wind.thrust_factor, wind.speed - wind.wind_factor * speed)
         for wind, speed in zip(winds, speeds, strict=True)
     ]
+    ratio, pitch = grid = uniform_grid(performance, ROTOR_CELLS)
+    thrust = coefficient_table(grid, performance.thrust_spline(ratio, pitch))
+    torque = coefficient_table(grid, performance.torque_spline(ratio, pitch))
+    known_torque = known.torque_spline(
+        np.clip(ratio, *known.tip_speed_ratio[[0, -1]]), np.clip(pitch, *known.pitch[[0, -1]])
+    )
+    wake = control.wake if control.wake.row else None
+    if stopping is not None:
+        thrust = continued(thrust, stopping.thrust)
+        torque = continued(torque, stopping.torque)
+        if wake is not None:
+            wake = wake._replace(induction=continued(wake.induction, stopping.induction))
     return FmuRotor(
-        tip_speed_ratio=ratio,
-        pitch=pitch,
-        thrust=performance.thrust_spline(ratio, pitch),
-        torque=performance.torque_spline(ratio, pitch),
-        known_torque=known.torque_spline(
-            np.clip(ratio, *known.tip_speed_ratio[[0, -1]]), np.clip(pitch, *known.pitch[[0, -1]])
-        ),
+        thrust=thrust,
+        torque=torque,
+        known_torque=coefficient_table(grid, known_torque),
         radius=performance.radius,
         pressure_area=performance.pressure_area,
         inertia=rotor.inertia,
@@ -272,7 +284,8 @@ def rotor_table(
         torque_ratio=rotor.torque_ratio,
         efficiency=rotor.controller.torque.efficiency,
         factors=np.array(factors),
-        wake=control.wake if control.wake.row else None,
+        wake=wake,
         control=control if controller else None,
         control_start=states,
+        blade=None if stopping is None else stopping.blade,
     )

@@ -184,9 +184,14 @@ def rotor_loads(
         [kg/m³]
     """
     blade = rotor.blade
-    flow = _flow(rotor, *np.broadcast_arrays(wind_speed, rotor_speed, pitch))
-    wake = _Wake(rotor, flow.axial / flow.turning, flow.attitude, flow.away)
-    slowed, turned = wake.induction()
+    wind, speed, pitch = np.broadcast_arrays(wind_speed, rotor_speed, pitch)
+    flow = _flow(rotor, wind, speed, pitch)
+    # Momentum theory fails near standstill. As in AeroDyn, the induction fades out between the
+    # tip-speed ratios 2 and 1.
+    wake_share = np.clip(speed * rotor.radius / wind - 1, 0.0, 1.0)[..., None]
+    inflow_ratio = flow.axial / np.where(wake_share > 0, flow.turning, flow.axial)
+    wake = _Wake(rotor, inflow_ratio, flow.attitude, flow.away)
+    slowed, turned = wake_share * np.array(wake.induction())
     axial, turning = flow.axial * (1 - slowed), flow.turning * (1 + turned)
     force = section_forces(blade, axial, turning, flow.attitude, air_density).mean(axis=0)
     normal, tangential, span = force[..., 0], -force[..., 1], blade.length

@@ -102,20 +102,22 @@ class ControlledRotor:
     @cached_property
     def load_table(self) -> time_step.CoefficientTable:
         """Thrust and torque coefficients, and their increments per squared intensity."""
-        grid = _uniform_grid(self.performance, _CELLS)
+        grid = uniform_grid(self.performance, _CELLS)
         steady, turbulent = (
             np.stack([p.thrust_spline(*grid), p.torque_spline(*grid)], axis=-1)
             for p in (self.performance, performance_in_turbulence(self.performance, _WITHIN))
         )
-        return _table(grid, np.concatenate([steady, (turbulent - steady) / _WITHIN**2], axis=-1))
+        return coefficient_table(
+            grid, np.concatenate([steady, (turbulent - steady) / _WITHIN**2], axis=-1)
+        )
 
     @cached_property
     def induction_table(self) -> time_step.CoefficientTable:
         """Axial induction in equilibrium; zero without dynamic inflow."""
-        grid = _uniform_grid(self.performance, _CELLS)
+        grid = uniform_grid(self.performance, _CELLS)
         if self.inflow is None:
-            return _table(grid, np.zeros((2, 2)))
-        return _table(grid, self.performance.induction_spline(*grid))
+            return coefficient_table(grid, np.zeros((2, 2)))
+        return coefficient_table(grid, self.performance.induction_spline(*grid))
 
     @cached_property
     def estimator_table(self) -> time_step.CoefficientTable:
@@ -125,8 +127,8 @@ class ControlledRotor:
         """
         known = self.known or self.performance
         axes = known.tip_speed_ratio, known.pitch
-        grid = _uniform_grid(known, tuple(map(_even_cells, axes, _CELLS)))
-        return _table(grid, RegularGridInterpolator(axes, known.power)(np.ix_(*grid)))
+        grid = uniform_grid(known, tuple(map(_even_cells, axes, _CELLS)))
+        return coefficient_table(grid, RegularGridInterpolator(axes, known.power)(np.ix_(*grid)))
 
     @cached_property
     def _operating_curves(self) -> tuple[NDArray, NDArray, NDArray]:
@@ -152,12 +154,14 @@ class ControlledRotor:
         return [np.interp(wind, self.start_winds, curve) for curve in self._operating_curves]
 
 
-def _uniform_grid(performance: RotorPerformance, cells: tuple[int, ...]) -> list[NDArray]:
+def uniform_grid(performance: RotorPerformance, cells: tuple[int, ...]) -> list[NDArray]:
+    """Return tip-speed ratios and pitches [rad] that divide a table into equal cells."""
     axes = performance.tip_speed_ratio, performance.pitch
     return [np.linspace(x[0], x[-1], n + 1) for x, n in zip(axes, cells, strict=True)]
 
 
-def _table(grid: list[NDArray], values: NDArray) -> time_step.CoefficientTable:
+def coefficient_table(grid: list[NDArray], values: NDArray) -> time_step.CoefficientTable:
+    """Return the table of values (t, p) or (t, p, k) on a `uniform_grid`."""
     ratio, pitch = grid
     return time_step.CoefficientTable(
         ratio[0], ratio[1] - ratio[0], pitch[0], pitch[1] - pitch[0], np.atleast_3d(values).copy()

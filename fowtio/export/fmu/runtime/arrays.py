@@ -72,7 +72,7 @@ def model_arrays(d: Description) -> dict:
         ("periodic", inside.periodic, _periodic),
     ):
         out |= {} if table is None else grouped(group, arrays(d, table))  # type: ignore[arg-type]
-    return out if inside.rotor is None else out | rotor_arrays(inside.rotor, d.columns)
+    return out if inside.rotor is None else out | rotor_arrays(inside.rotor, d.columns, d.rows)
 
 
 def _positions(names: Sequence[str], wanted: Iterable[str]) -> list[int]:

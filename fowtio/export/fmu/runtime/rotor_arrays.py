@@ -12,7 +12,8 @@ from model.state_space.ports import SENSED_BLEND
 from model.turbine.aero.dynamic_inflow import FEEDTHROUGH
 from model.turbine.control.controller import ESTIMATORS, TORQUE_MODES
 from model.turbine.control.simulation import RotorStep, kalman_gains
-from model.turbine.control.time_step import WAKE_RATIO, DiscreteFilter, Wake
+from model.turbine.control.stopping import RigidBlade
+from model.turbine.control.time_step import WAKE_RATIO, CoefficientTable, DiscreteFilter, Wake
 
 ROTOR_COLUMNS = (
     "rotor_speed",
@@ -24,6 +25,7 @@ ROTOR_COLUMNS = (
     "GenSpeed",
     "Azimuth",
 )  # in the order of rotor.h
+BLADE_ROWS = ("RootMxb1", "RootMyb1", "BldPitch1")  # likewise
 _NO_CURVE = np.zeros((2, 0))
 
 
@@ -37,7 +39,7 @@ def indices(names: Sequence[str], wanted: Iterable[str]) -> list[int]:
     return list(map(names.index, wanted))
 
 
-def rotor_arrays(r: FmuRotor, columns: Sequence[str]) -> dict:
+def rotor_arrays(r: FmuRotor, columns: Sequence[str], rows: Sequence[str]) -> dict:
     """Return the arrays of a rotor that reads and writes some of the model's columns."""
     kept = ("radius", "pressure_area", "inertia", "gear_ratio", "torque_ratio", "efficiency")
     out = {f"rotor.{name}": getattr(r, name) for name in kept} | {
@@ -45,29 +47,34 @@ def rotor_arrays(r: FmuRotor, columns: Sequence[str]) -> dict:
         "rotor.sensed_column": columns.index(SENSED_BLEND) if SENSED_BLEND in columns else -1,
         "rotor.factors": r.factors.T,
         "rotor.speed": r.control_start[:, 0],
-        **grouped("rotor.thrust", _table(r, r.thrust)),
-        **grouped("rotor.torque", _table(r, r.torque)),
+        **grouped("rotor.thrust", _table(r.thrust)),
+        **grouped("rotor.torque", _table(r.torque)),
     }
+    if r.blade is not None:
+        out |= grouped("blade", _blade(r.blade, rows))
     if r.wake is not None:
         out |= grouped("wake", _wake(r.wake))
     if r.control is not None:
         out |= grouped("control", _numbers(r.control) | _curves(r.control) | _filters(r.control))
-        out |= grouped("control.known_torque", _table(r, r.known_torque))
+        out |= grouped("control.known_torque", _table(r.known_torque))
         out |= {"control.start": r.control_start.T, "control.efficiency": r.efficiency}
         out["control.command"] = indices(columns, COMMANDS)
         out |= _kalman(r.control) | _feedback(r.control)
     return out
 
 
-def _table(r: FmuRotor, values: np.ndarray) -> dict:
-    ratio, pitch = r.tip_speed_ratio, r.pitch
-    return {"": values, "grid": [ratio[0], ratio[1] - ratio[0], pitch[0], pitch[1] - pitch[0]]}
+def _table(table: CoefficientTable) -> dict:
+    return {"": table.values[..., 0], "grid": table[:4]}
+
+
+def _blade(blade: RigidBlade, rows: Sequence[str]) -> dict:
+    row = [rows.index(name) if name in rows else -1 for name in BLADE_ROWS]
+    return vars(blade) | grouped("moment", _table(blade.moment)) | {"row": row}
 
 
 def _wake(wake: Wake) -> dict:
     return {
-        "induction": wake.induction.values[..., 0],
-        "induction.grid": wake.induction[:4],
+        **grouped("induction", _table(wake.induction)),
         "time_constant": wake.time_constant,
         "ratio": WAKE_RATIO,
         "feedthrough": FEEDTHROUGH,

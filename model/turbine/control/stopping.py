@@ -1,0 +1,106 @@
+"""Rotor coefficients beyond the range of power production, up to feather and standstill.
+
+A performance table ends at a tip-speed ratio of about 2 and a blade pitch of about 40°. A shutdown
+leaves it within seconds, so the blade elements continue it.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import NDArray
+from scipy.interpolate import RectBivariateSpline
+
+from model.turbine.aero.blade_element import BladeElementRotor, rotor_loads
+from model.turbine.aero.performance import RotorPerformance
+from model.turbine.control.simulation import coefficient_table
+from model.turbine.control.time_step import CoefficientTable
+from model.turbine.structure.turbine import TurbineStructure
+
+# A feathered rotor may idle backwards. The ratios are closest where it comes to rest.
+_RATIOS = np.r_[-1:1:0.1, 1:4:0.25, 4:8:0.5, 8:31:2]
+_PITCHES = np.radians(np.arange(-10.0, 96.0, 2.5))
+_SEAM_RATIO, _SEAM_PITCH = 1.0, np.radians(10.0)  # beyond a table, in which its influence ends
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RigidBlade:
+    """What the root moments of a rigid blade on an upright turbine consist of.
+
+    Attributes
+    ----------
+    moment : CoefficientTable
+        Aerodynamic moment out of the rotor plane, scaled like the torque coefficient [-].
+    inertia : float
+        Moment in the plane per angular acceleration of the rotor [kg m²].
+    weight : float
+        Moment of the weight of a horizontal blade [N m].
+    tilt, cone : float
+        [rad], with the signs of ElastoDyn.
+    """
+
+    moment: CoefficientTable
+    inertia: float
+    weight: float
+    tilt: float
+    cone: float
+
+
+class StoppingRotor:
+    """The coefficients of blade elements, which refer to the disk of a performance table.
+
+    Attributes
+    ----------
+    thrust, torque, induction : RectBivariateSpline
+        Over tip-speed ratio and blade pitch [rad].
+    blade : RigidBlade
+    """
+
+    def __init__(
+        self, blades: BladeElementRotor, structure: TurbineStructure, performance: RotorPerformance
+    ):
+        radius, force = performance.radius, performance.pressure_area  # in a wind of 1 m/s
+        speed = _RATIOS[:, None] / radius
+        loads = rotor_loads(blades, 1.0, speed, _PITCHES, performance.air_density)
+        self.thrust = _spline(loads.thrust / force)
+        self.torque = _spline(loads.torque / (force * radius))
+        self.induction = _spline(loads.induction)
+
+        rotor, sections, root = structure.rotor, blades.blade, structure.root_radius
+        moment = loads.normal @ (sections.length * (sections.radius - root)) / (force * radius)
+        grid = [np.arange(_RATIOS[0], _RATIOS[-1], 0.2), _PITCHES]
+        mass_moments = rotor.node_mass * (rotor.node_radius - root)
+        self.blade = RigidBlade(
+            moment=coefficient_table(grid, _spline(moment)(*grid)),
+            inertia=float(mass_moments @ rotor.node_radius * np.cos(rotor.cone)),
+            weight=float(mass_moments.sum() * structure.gravity),
+            tilt=rotor.tilt,
+            cone=rotor.cone,
+        )
+
+
+def _spline(values: NDArray) -> RectBivariateSpline:
+    return RectBivariateSpline(_RATIOS, _PITCHES, values)
+
+
+def continued(table: CoefficientTable, beyond: RectBivariateSpline) -> CoefficientTable:
+    """Return a table of one coefficient with further cells, up to feather and standstill.
+
+    The given cells keep their values. The new ones are those of a `StoppingRotor`, plus the
+    difference between both at the edge of the table, which fades out so that no load jumps.
+    """
+    first_ratio, ratio_step, first_pitch, pitch_step, values = table
+    ratios, pitches = values.shape[:2]
+    slower = max(int((first_ratio - _RATIOS[0]) / ratio_step), 0)
+    further = max(int((_PITCHES[-1] - first_pitch) / pitch_step) + 1 - pitches, 0)
+    ratio = first_ratio + ratio_step * np.arange(-slower, ratios)
+    pitch = first_pitch + pitch_step * np.arange(pitches + further)
+
+    of_blades = beyond(ratio, pitch)
+    difference = values[..., 0] - of_blades[slower:, :pitches]
+    difference = np.pad(difference, [(slower, 0), (0, further)], mode="edge")
+    by_ratio = np.clip(1 - (first_ratio - ratio) / _SEAM_RATIO, 0.0, 1.0)
+    by_pitch = np.clip(1 - (pitch - pitch[pitches - 1]) / _SEAM_PITCH, 0.0, 1.0)
+    joined = of_blades + np.outer(by_ratio, by_pitch) * difference
+    return CoefficientTable(ratio[0], ratio_step, first_pitch, pitch_step, joined[..., None])
