@@ -23,12 +23,7 @@ from model import fourier
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.dynamics.force import Force
-from model.dynamics.harmonic_balance import (
-    PULL_DURATION,
-    InitialPosition,
-    PeriodicResponse,
-    solve_periodic,
-)
+from model.dynamics.harmonic_balance import InitialPosition, PeriodicResponse, solve_periodic
 from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.wind_field import WindField
 from model.hydro.drag.forces import DriftDamping, MeanDrag, ThirdOrderDrag
@@ -86,7 +81,8 @@ class Realisation:
     azimuth : (t,) array, optional
         Of blade 1 [rad]. By default it follows from the simulated rotor speed.
     release : mapping of str to float, optional
-        The platform starts at rest, at these offsets from its equilibrium [m, rad].
+        The platform starts at rest, at these offsets from its equilibrium [m, rad]. The last
+        `PULL_DURATION` of the instants bring it there, and must be discarded.
     """
 
     count: int
@@ -162,7 +158,7 @@ def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:
     time_scale = result.model.time_scale
     shortest = round(SHORTEST_PERIOD * time_scale / given.step)
     if given.release is not None:
-        return max(given.count + round(PULL_DURATION * time_scale / given.step), shortest)
+        return max(given.count, shortest)
     if given.field is None and given.rotor_wind is None:
         if given.elevation is None:
             return max(given.count, shortest)

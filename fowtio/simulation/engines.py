@@ -43,8 +43,11 @@ from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import log
 from fowtio.results.checks import all_alerts
 from fowtio.results.simulation import HUB_WIND, analysed_case, in_openfast_units
+from model.dynamics.harmonic_balance import PULL_DURATION
+from model.environment.sea import SeaState
 
 _RECOVERY = 400.0  # s after the duration, in which a periodic response to a gust dies away
+_TRIAL_HEIGHT, _TRIAL_PERIOD = 6.0, 14.0  # m, s; this sea moves lines about as fast as a release
 _FMU_STEP = 0.025  # s, that of its controller
 _POINT_SPACING = 3.0  # m/s, at most, between the operating points of the FMU
 _IN_RANGE = "in_range"
@@ -73,7 +76,7 @@ def simulate_event(
     case = event_case(model, case, event)
     result = analysed_case(model, case)
     require_possible(event, result.point)
-    alerts = _model_alerts(result)
+    alerts = list(concerning(all_alerts(model, [result]), [case.name]))
     require_plausible(alerts)
     if duration is None:
         duration = event_duration(event, model, case, result.point)
@@ -99,20 +102,12 @@ def simulate_event(
     return EventResponse(series, case, tuple(alerts))
 
 
-def _model_alerts(result: LoadCaseResult) -> list[Alert]:
-    """Return the alerts of the load case. A start from rest can follow an unstable motion."""
-    alerts = concerning(all_alerts(result.model, [result]), [result.case.name])
-    if has_waves(result.case):
-        return list(alerts)
-    return [replace(a, severity=WARNING) if a.code == "unstable" else a for a in alerts]
-
-
 def _by_harmonic_balance(
     result: LoadCaseResult, event: Release | OperatingGust, time: np.ndarray, seed: int
 ) -> Channels:
     step = EVENT_STEP * result.model.time_scale  # a coarse output must not blunt the event
     if isinstance(event, Release):
-        solved_time = np.arange(0.0, time[-1] + step, step)
+        solved_time = np.arange(0.0, time[-1] + PULL_DURATION * result.model.time_scale, step)
         given = Realisation(count=len(solved_time), step=step, seed=seed, release=event.offsets)
     else:
         solved_time = np.arange(0.0, time[-1] + _RECOVERY, step)
@@ -125,9 +120,22 @@ def _by_harmonic_balance(
             # Still water hardly damps what remains of the gust of the period before.
             release=None if has_waves(result.case) else {},
         )
+    if result.response.lines is not None and not has_waves(result.case):
+        result = _in_trial_sea(result)
+        given = replace(given, elevation=np.zeros(given.count))
     channels = simulate_channels(result, given)
     del channels["RotorWind"]
     return {name: np.interp(time, solved_time, values) for name, values in channels.items()}
+
+
+def _in_trial_sea(result: LoadCaseResult) -> LoadCaseResult:
+    """Return a linearisation from which the drag of dynamic lines can be iterated.
+
+    In that of still water, the modes of the lines are undamped.
+    """
+    scale = result.model.time_scale
+    sea = SeaState(significant_height=_TRIAL_HEIGHT * scale**2, peak_period=_TRIAL_PERIOD * scale)
+    return analysed_case(result.model, replace(result.case, sea=sea, more_seas=()))
 
 
 def _by_fmu(

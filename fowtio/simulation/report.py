@@ -27,6 +27,7 @@ from fowtio.results.simulation import HUB_WIND
 from model.loads.channels import MOTION_CHANNELS
 from model.timeseries.decay import free_decay
 
+_FEWEST_PERIODS = 4  # fewer hardly separate linear from quadratic damping
 _OF_FLOATER = ("PtfmSurge", "PtfmPitch", "TwrBsMyt", "NcIMUTAxs")
 _OF_ROTOR = (HUB_WIND, "RotSpeed", "BldPitch1", "RtAeroFxh")
 
@@ -45,7 +46,7 @@ def event_document(
     wanted = [MOTION_CHANNELS[dof][0] for dof in released]
     wanted += [*_OF_ROTOR, *_OF_FLOATER] if case.wind_speed else _OF_FLOATER
     shown = [name for name in dict.fromkeys(wanted) if name in series.names]
-    decays, decay_blocks = _decays(series, released)
+    decays, decay_blocks = _decays(series, [] if has_waves(case) else released)
     chart = Chart(panels=[_channel_panel(series, name) for name in shown], columns=2)
     drawing = Drawing(name=stem, group="event", title="Time series", caption=title, figure=chart)
     all_extremes = _extremes_table(series, series.names)
@@ -120,6 +121,8 @@ def _decays(series: TimeSeries, dofs: Sequence[str]) -> tuple[Mapping[str, Any],
         try:
             decay = free_decay(series.time, series.channel(name), guess)
             defect = decay.defect
+            if series.time[-1] < _FEWEST_PERIODS * decay.period:
+                defect = f"the duration is less than {_FEWEST_PERIODS} periods"
         except ValueError as error:
             defect = str(error)
         if defect:
@@ -132,7 +135,7 @@ def _decays(series: TimeSeries, dofs: Sequence[str]) -> tuple[Mapping[str, Any],
         }
         sentences.append(
             f"The period of {dof} is {decay.period:.4g} s. Its damping ratio is"
-            f" {100 * decay.linear:z.2f} % (linear), plus {100 * decay.quadratic:.3g} % per"
+            f" {100 * decay.linear:z.2f} % (linear), plus {100 * decay.quadratic:z.2f} % per"
             f" {series.unit(name)} of amplitude (quadratic)."
         )
     return fits, sentences

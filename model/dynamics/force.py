@@ -173,11 +173,14 @@ class NonlinearForce:
         Of c channels to which the force adds what their linear part lacks.
     weak : bool
         Whether the residual depends so little on the motion that one correction suffices.
+    damps : bool
+        Whether it changes the rate of a free decay, in which it therefore does not count as weak.
     """
 
     linear_part = LinearTerms()
     names: tuple[str, ...] = ()
     weak = False
+    damps = False
 
     def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return Fourier amplitudes (f, d + c) for those (f, d) of the motion about equilibrium.

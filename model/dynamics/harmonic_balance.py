@@ -34,6 +34,7 @@ _DEPTH = 150  # earlier iterations that Anderson's method combines
 _MIXING = 0.5  # share of the remaining correction that is applied
 PULL_DURATION = 120.0  # s at full scale, at the end of a period that has an `InitialPosition`
 _PULL_RISE = PULL_DURATION / 12  # s; before that duration, the pull is below 0.02 % of its peak
+_TRIAL_DAMPING = 0.05  # of critical; about that of drag in a decay test
 
 
 @dataclass(frozen=True, eq=False)
@@ -94,13 +95,18 @@ def solve_periodic(
             linear = linear.linear_part
         linear = with_static_stiffness(linear, force, local)
         terms += linear.checked(force.name, d=len(force.dofs), **sizes).reindexed(force.dofs, dofs)
+    if start is not None:
+        trial = _TrialDamping(batch.take(terms, 0), start, record)
+        nonlinear[trial] = dofs
+        terms += trial.linear_part
     receptance, excitation = _linear_system(batch.take(terms, 0), record)
     residuals: dict[NonlinearForce, NDArray] = {}
 
     def loads(motion: NDArray, *, weak: bool) -> NDArray:
         total = np.zeros_like(motion)
         for part, own in nonlinear.items():
-            if part.weak == weak:
+            is_weak = part.weak and (start is None or not part.damps)
+            if is_weak == weak:
                 residuals[part] = part.residual(reindex(motion, dofs, own))
                 total += reindex(residuals[part][:, : len(own)], own, dofs)
         return total
@@ -139,6 +145,26 @@ def _linear_system(terms: LinearTerms, record: PeriodicRecord) -> tuple[NDArray,
     if terms.mean_force is not None:
         loads[0] = 2 * terms.mean_force
     return np.concatenate([static[None], receptance]), loads
+
+
+class _TrialDamping(NonlinearForce):
+    """A damping of the released motions that its residual cancels.
+
+    In still water the linear terms lack all drag. The iteration would begin with an oscillation
+    that never decays, whose drag is so large that it diverges.
+    """
+
+    def __init__(self, terms: LinearTerms, start: InitialPosition, record: PeriodicRecord):
+        assert terms.mass is not None
+        assert terms.stiffness is not None
+        critical = 2 * np.sqrt(np.abs(np.diag(terms.mass) * np.diag(terms.stiffness)))
+        self.damping = np.diag(np.where(start.rows.any(axis=0), _TRIAL_DAMPING * critical, 0.0))
+        self.linear_part = LinearTerms(damping=self.damping[None])
+        self.record = record
+
+    def residual(self, motion: NDArray) -> NDArray:
+        """Return the opposite (f, q) of the damping force."""
+        return self.record.rate(motion) @ self.damping
 
 
 def _pull(

@@ -28,6 +28,7 @@ class QuadraticLineDrag(NonlinearForce):
     """The lines of one floater, whose `linear_part` has the drag `coefficients`."""
 
     weak = True
+    damps = True
 
     def __init__(
         self,
