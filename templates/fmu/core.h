@@ -10,6 +10,8 @@
 #define FW_SAME 1e-9 /* relative difference of times, steps and weights that is taken for rounding */
 #define FW_WIND_RANGE 0.25 /* of the wind speed, at which the tangent of a quadratic load errs by 6 % of its mean */
 #define FW_SEA_RANGE 1.5   /* factor on the wave height beyond which the exciting drag and the line drag are too far off */
+#define FW_SMALL_SPEED 1e-7 /* m/s or rad/s: far below any motion that matters, and far above rounding */
+#define FW_SLOW_SPEED 0.01  /* m/s or rad/s: every oscillation passes through such velocities, so they say nothing of its drag */
 
 /* What get and set state copy. The arrays of fw_model lie in `numbers`. */
 typedef struct {
@@ -157,6 +159,18 @@ static double fw_height(const fw_model *m) { return fw_sea_height(&m->d.sea, m->
 
 static int fw_sea_acts(const fw_model *m) { return !m->v->waves_outside && fw_height(m) > 0.0; }
 
+static int fw_drag_is_quadratic(const fw_model *m) { return m->d.drag.elements && fw_parameter(m, P_LINEAR_DRAG) == 0.0; }
+
+/* The relative change of the drag with which the internal sea pulls, per metre of its waves, from that of the load case.
+   All operating points share the sea; the first one stands for them. */
+static double fw_drag_growth(const fw_model *m)
+{
+    const fw_drag *g = &m->d.drag;
+    if (!fw_drag_is_quadratic(m) || g->height <= 0.0) return 0.0;
+    fw_prepare_drag(g, 0, fw_height(m) / g->height, 1.0);
+    return g->point->growth;
+}
+
 /* Turbulence intensities of the rotor-effective wind speed and of all other sources; whether there is any turbulence. */
 static int fw_intensities(const fw_model *m, double *gain)
 {
@@ -179,6 +193,7 @@ static void fw_check_series(fw_model *m)
         if (value == m->series_parameter[k]) continue;
         m->series_parameter[k] = value;
         if (k == named[P_INTENSITY] || k == named[P_GRADIENT] || k == named[P_WIND_SEED]) fw_clear_turbulence(m);
+        if (k == named[P_LINEAR_DRAG]) fw_clear_series(&m->sea);
         if (k == s->seed) fw_clear_series(&m->sea_noise);
         for (i = 0; i < s->seas; i++)
             if (k == s->seed || (k >= s->first[i] && k < s->first[i] + SEA_SIZE)) fw_clear_series(&m->sea);
@@ -220,7 +235,7 @@ static const double *fw_signal(fw_model *m, double t)
     memset(m->signal, 0, (size_t)d->columns * sizeof *m->signal);
     if (fw_sea_acts(m)) {
         const double ratio = d->sea_noise.bands ? fw_height(m) / d->sea_noise.scale : 0.0;
-        if (!m->sea.samples && !fw_make_sea(&m->sea, &d->sea, m->parameter, d->period)) m->short_of_memory = 1;
+        if (!m->sea.samples && !fw_make_sea(&m->sea, &d->sea, m->parameter, fw_drag_growth(m), d->period)) m->short_of_memory = 1;
         else fw_add_series(&m->sea, t / d->period, 1.0, d->sea.column, d->sea.columns, m->signal);
         if (ratio > 0.0) fw_add_noise(m, &m->sea_noise, &d->sea_noise, one, m->parameter[d->sea.seed], 1, ratio * ratio);
     }
@@ -232,20 +247,46 @@ static const double *fw_signal(fw_model *m, double t)
 
 /* --- the columns */
 
-/* Whether the drag damping differs from that in the modes. */
-static int fw_drag_differs(const fw_model *m) { return m->d.drag.heights && fabs(fw_height(m) - m->d.drag.reference) > FW_SAME; }
+/* The wave height over that of the load case. If either is unknown, waves from outside are taken for those of the load case. */
+static double fw_relative_height(const fw_model *m)
+{
+    return m->d.sea.seas && m->d.drag.height > 0.0 ? fw_height(m) / m->d.drag.height : (double)m->v->waves_outside;
+}
 
-/* Add the drag that the sea of the parameters has beyond that in the modes. */
-static void fw_add_drag(const fw_model *m, const double *sensed, double *column)
+/* The force (6) that quadratic drag has beyond the damping in the modes, at platform velocities (6). */
+static void fw_drag_force(const fw_model *m, const double *velocity, double *force)
 {
     const fw_drag *g = &m->d.drag;
-    const double *low, *high;
-    double weight;
+    const double waves = fw_relative_height(m);
+    double intensity[2];
+    int k;
+    fw_intensities(m, intensity);
+    memset(force, 0, 6 * sizeof *force);
+    for (k = m->v->point; k <= fw_last_point(m); k++) {
+        fw_prepare_drag(g, k, waves, g->intensity[k] > 0.0 ? intensity[0] / g->intensity[k] : 0.0);
+        fw_add_point_drag(g, k, fw_weight(m, k), velocity, force);
+    }
+}
+
+static void fw_add_drag(const fw_model *m, const double *velocity, double gain, double *column)
+{
+    double force[6];
     int i;
-    if (!fw_drag_differs(m)) return;
-    low = g->damping + 36 * (size_t)fw_between(g->height, g->heights, fw_height(m), &weight);
-    high = weight > 0.0 ? low + 36 : low;
-    for (i = 0; i < 36; i++) column[g->column[i / 6]] -= fw_blend(low[i], high[i], weight) * sensed[SENSED_DRAG + i % 6];
+    if (!fw_drag_is_quadratic(m)) return;
+    fw_drag_force(m, velocity, force);
+    for (i = 0; i < 6; i++) column[m->d.drag.column[i]] += gain * force[i];
+}
+
+/* Add the derivative of the present drag along a change (6) of the velocities, by central differences. */
+static void fw_add_drag_change(const fw_model *m, const double *change, double *column)
+{
+    const double size = sqrt(fw_dot6(change, change));
+    double velocity[6];
+    int sign, i;
+    for (sign = -1; sign <= 1 && size > 0.0; sign += 2) {
+        for (i = 0; i < 6; i++) velocity[i] = m->now.sensed[SENSED_DRAG + i] + sign * FW_SMALL_SPEED * change[i] / size;
+        fw_add_drag(m, velocity, sign * size / (2.0 * FW_SMALL_SPEED), column);
+    }
 }
 
 /* The wind measured at the hub takes the place of that over the rotor, averaged by a filter of two states. */
@@ -315,7 +356,7 @@ static void fw_react(const fw_model *m, fw_moment *p)
 {
     if (m->d.has_rotor) fw_turn_rotor(m, p);
     else if (m->d.periodic.speed) p->rate[X_AZIMUTH] = fw_scheduled(m, m->d.periodic.speed, 0);
-    fw_add_drag(m, p->sensed, p->column);
+    fw_add_drag(m, p->sensed + SENSED_DRAG, 1.0, p->column);
 }
 
 /* One row of mean + C z, between the operating points. */
@@ -331,7 +372,7 @@ static double fw_modal_row(const fw_model *m, int row)
 }
 
 /* Number of the sensed rows that have an effect. */
-static int fw_sensors(const fw_model *m) { return fw_drag_differs(m) ? SENSORS : m->d.has_rotor ? SENSED_DRAG : 0; }
+static int fw_sensors(const fw_model *m) { return fw_drag_is_quadratic(m) ? SENSORS : m->d.has_rotor ? SENSED_DRAG : 0; }
 
 static void fw_sense(const fw_model *m, double *sensed)
 {
@@ -475,6 +516,20 @@ static double fw_row(fw_model *m, int row)
     return m->row[row];
 }
 
+/* Whether the hull moves, and quadratic drag would now dissipate more than twice or less than half as much as linear drag. */
+static int fw_linear_drag_fails(fw_model *m)
+{
+    const double *damping = m->d.drag.damping + 36 * m->v->point;
+    double velocity[6], force[6], linear = 0.0, quadratic;
+    int i;
+    for (i = 0; i < 6; i++) velocity[i] = m->d.sensor[SENSED_DRAG + i] < 0 ? 0.0 : fw_row(m, m->d.sensor[SENSED_DRAG + i]);
+    if (fw_dot6(velocity, velocity) < FW_SLOW_SPEED * FW_SLOW_SPEED) return 0;
+    for (i = 0; i < 6; i++) linear += velocity[i] * fw_dot6(damping + 6 * i, velocity);
+    fw_drag_force(m, velocity, force);
+    quadratic = linear - fw_dot6(force, velocity);
+    return quadratic > 2.0 * linear || 2.0 * quadratic < linear;
+}
+
 /* What lies outside the range that the model was made for; NULL: nothing. The rows must be those of now. */
 static const char *fw_outside(fw_model *m)
 {
@@ -486,8 +541,10 @@ static const char *fw_outside(fw_model *m)
     if (d->points == 1 && d->wind_column >= 0
         && fabs(m->now.column[d->wind_column] - m->signal[d->wind_column] - d->wind_speed[0]) > FW_WIND_RANGE * d->wind_speed[0])
         return "The wind speed differs by more than a quarter from that of the only operating point.";
-    if (d->drag.heights && height > 0.0 && (height > FW_SEA_RANGE * d->drag.reference || FW_SEA_RANGE * height < d->drag.reference))
+    if (d->drag.elements && height > 0.0 && (height > FW_SEA_RANGE * d->drag.height || FW_SEA_RANGE * height < d->drag.height))
         return "The wave height differs by more than a factor of 1.5 from that in which the drag forces are linearised.";
+    if (d->drag.elements && !fw_drag_is_quadratic(m) && fw_linear_drag_fails(m))
+        return "The linear drag of the hull is wrong by more than a factor of 2 in this motion; set Settings.LinearDrag to 0.";
     for (k = 0; k < d->reaches; k++)
         if (fabs(fw_row(m, d->deviation[k])) > d->reach[k]) return "A motion has left the range in which the model is nearly linear.";
     return NULL;
@@ -607,7 +664,7 @@ static void fw_change(fw_model *m, const double *state, const double *input, dou
     for (k = 0; k < 2 && d->tension.count; k++) offset[k] = output[d->tension.offset[k]];
     memset(column, 0, (size_t)d->columns * sizeof *column);
     for (k = 0; k < d->variables.inputs; k++) column[d->variables.input_column[k]] += input[k];
-    fw_add_drag(m, sensed, column);
+    fw_add_drag_change(m, sensed + SENSED_DRAG, column);
     for (k = 0; k < d->rows; k++) output[k] += fw_direct(p, k, column, m->zero);
     for (k = 0; k < d->tension.count; k++) output[d->tension.row[k]] += fw_spline_tension(m, k, offset);
     for (k = 0; k < d->line_drag.count; k++) output[d->line_drag.row[k]] += fw_line_drag_tension(m, k, output);

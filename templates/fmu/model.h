@@ -3,6 +3,7 @@
 #define FOWTIO_MODEL_H
 
 #include "controller.h"
+#include "drag.h"
 #include "modal.h"
 #include "sea.h"
 
@@ -14,7 +15,7 @@ enum { INPUT_PLAIN, INPUT_WAVE, INPUT_WIND, INPUT_CONTROL, INPUT_ROLES };
 enum { SENSED_WIND, SENSED_VELOCITY, SENSED_PITCH_RATE, SENSED_SLIP, SENSED_DRAG, SENSORS = SENSED_DRAG + 6 };
 /* States after the modes of all points. */
 enum { X_WIND, X_FILTER, X_SPEED = X_FILTER + 2, X_AZIMUTH, X_WAKE, EXTRAS = X_WAKE + 2 };
-enum { P_INTERPOLATION, P_WIND_OFFSET, P_INTENSITY, P_GRADIENT, P_WIND_SEED, P_PERIODIC, P_NAMED };
+enum { P_INTERPOLATION, P_WIND_OFFSET, P_INTENSITY, P_GRADIENT, P_WIND_SEED, P_PERIODIC, P_LINEAR_DRAG, P_NAMED };
 
 /* The FMI variables. Integers are stored among the parameters. */
 typedef struct {
@@ -23,13 +24,6 @@ typedef struct {
     const int *named; /* the parameters P_...; -1 for one that is missing */
     const double *input_start, *start, *low, *high, *constant;
 } fw_variables;
-
-typedef struct {
-    int heights;
-    const int *column;
-    const double *height, *damping; /* (heights, 6, 6), less that of the modes */
-    double reference;
-} fw_drag;
 
 typedef struct {
     int count, cells;
@@ -123,15 +117,6 @@ static void fw_load_variables(fw_file *f, const fw_data *d, fw_variables *v)
         if (v->start[k] < v->low[k] || v->start[k] > v->high[k]) fw_fail(f, "parameter %d starts outside its limits", k);
 }
 
-static void fw_load_drag(fw_file *f, int columns, fw_drag *g)
-{
-    g->heights = fw_length(f, "drag.height", 0, 1);
-    g->height = fw_array(f, "drag.height", 1, g->heights);
-    g->damping = fw_array(f, "drag.damping", 3, g->heights, 6, 6);
-    g->column = fw_indices(f, "drag.column", 6, 0, columns);
-    g->reference = fw_real(f, "drag.reference");
-}
-
 static void fw_load_tension(fw_file *f, int rows, fw_tension *t)
 {
     t->cells = fw_length(f, "tension.table", 0, 4) - 3;
@@ -189,7 +174,7 @@ static int fw_load(fw_file *f, fw_data *d)
     fw_load_wind(f, d);
     if (fw_find_record(f, "sea.force")) fw_load_sea(f, d->columns, d->variables.parameters, &d->sea);
     if (fw_find_record(f, "sea_noise.factor")) fw_load_noise(f, "sea_noise", d->columns, &d->sea_noise);
-    if (fw_find_record(f, "drag.height")) fw_load_drag(f, d->columns, &d->drag);
+    if (fw_find_record(f, "drag.motion")) fw_load_drag(f, d->columns, d->points, &d->drag);
     if (fw_find_record(f, "tension.table")) fw_load_tension(f, d->rows, &d->tension);
     if (fw_find_record(f, "line_drag.growth")) fw_load_line_drag(f, d, &d->line_drag);
     if (fw_find_record(f, "periodic.order")) fw_load_periodic(f, d, &d->periodic);

@@ -14,6 +14,7 @@ typedef struct {
     const int *first;  /* parameter of each sea */
     const int *column; /* the six wave forces first */
     const double *heading, *omega, *force; /* force: (headings, frequencies, columns, 2) */
+    const double *drag;                    /* (headings, frequencies, 6, 2): the part of the wave forces that is drag */
     const double *drift, *drift_band;      /* (drifts, drifts, 6, 2) for waves along x */
     double drift_step, top;
 } fw_sea;
@@ -27,6 +28,7 @@ static void fw_load_sea(fw_file *f, int columns, int parameters, fw_sea *s)
     s->frequencies = fw_length(f, "sea.force", 1, 2);
     s->columns = fw_length(f, "sea.force", 2, 6);
     s->force = fw_array(f, "sea.force", 4, s->headings, s->frequencies, s->columns, 2);
+    s->drag = fw_array(f, "sea.drag", 4, s->headings, s->frequencies, 6, 2);
     s->heading = fw_array(f, "sea.heading", 1, s->headings);
     s->omega = fw_array(f, "sea.omega", 1, s->frequencies);
     s->column = fw_indices(f, "sea.column", s->columns, 0, columns);
@@ -54,15 +56,15 @@ static double fw_jonswap(double f, double height, double period, double gamma)
            * pow(gamma, exp(-0.5 * q * q));
 }
 
-/* Add the loads of one wave of complex amplitude `wave` to a line; they are linear in frequency and heading. */
-static void fw_add_wave(const fw_sea *s, double omega, double heading, const double *wave, double *line)
+/* Add a table's loads of one wave of complex amplitude `wave` to a line; they are linear in frequency and heading. */
+static void fw_add_wave(const fw_sea *s, const double *table, int columns, double omega, double heading, const double *wave, double *line)
 {
-    const size_t width = 2 * (size_t)s->columns;
+    const size_t width = 2 * (size_t)columns;
     double across, along;
     const double angle = heading - FW_TURN * floor((heading - s->heading[0] + 1e-9) / FW_TURN);
     const size_t h = (size_t)fw_between(s->heading, s->headings, angle, &across);
     const size_t k = (size_t)fw_between(s->omega, s->frequencies, omega, &along);
-    const double *low = s->force + (h * (size_t)s->frequencies + k) * width;
+    const double *low = table + (h * (size_t)s->frequencies + k) * width;
     const double *high = s->headings > 1 ? low + (size_t)s->frequencies * width : low;
     size_t j;
     for (j = 0; j < width; j++) {
@@ -130,7 +132,7 @@ static double fw_direction(const double *below, double number)
 }
 
 /* Add one sea to the lines, and write its amplitudes to wave. Every line has one direction. */
-static void fw_add_sea(const fw_sea *s, const double *parameter, int sea, double period, int lines, double *line, double *wave)
+static void fw_add_sea(const fw_sea *s, const double *parameter, int sea, double drag_growth, double period, int lines, double *line, double *wave)
 {
     const double *p = parameter + s->first[sea];
     const uint64_t seed = fw_seed(parameter[s->seed]), stream = (uint64_t)sea << 33;
@@ -138,7 +140,7 @@ static void fw_add_sea(const fw_sea *s, const double *parameter, int sea, double
     int k;
     fw_spread(p[SEA_SPREADING], below);
     for (k = 0; k < lines; k++, line += 2 * s->columns, wave += 2) {
-        double f = k / period, heading = p[SEA_HEADING], a, phase;
+        double f = k / period, heading = p[SEA_HEADING], a, phase, grown[2];
         wave[0] = wave[1] = 0.0;
         if (f * p[SEA_TP] < FW_LOWEST || FW_TURN * f < p[SEA_LOW] || FW_TURN * f > p[SEA_HIGH]) continue;
         a = sqrt(2.0 * fw_jonswap(f, p[SEA_HS], p[SEA_TP], p[SEA_GAMMA]) / period);
@@ -146,12 +148,14 @@ static void fw_add_sea(const fw_sea *s, const double *parameter, int sea, double
         wave[0] = a * cos(phase);
         wave[1] = a * sin(phase);
         if (p[SEA_SPREADING] > 0.0) heading += fw_direction(below, fw_random(seed, stream + (uint64_t)k + (UINT64_C(1) << 34)));
-        fw_add_wave(s, FW_TURN * f, heading, wave, line);
+        fw_add_wave(s, s->force, s->columns, FW_TURN * f, heading, wave, line);
+        grown[0] = drag_growth * wave[0], grown[1] = drag_growth * wave[1];
+        fw_add_wave(s, s->drag, 6, FW_TURN * f, heading, grown, line);
     }
 }
 
-/* Synthesise the loads of all seas; 0 when memory is short. */
-static int fw_make_sea(fw_series *series, const fw_sea *s, const double *parameter, double period)
+/* Synthesise the loads of all seas, with 1 + drag_growth times the drag of the table; 0 when memory is short. */
+static int fw_make_sea(fw_series *series, const fw_sea *s, const double *parameter, double drag_growth, double period)
 {
     const int lines = 1 + (int)fw_clip(s->top * period, 0.0, FW_MAX_LINE);
     double *wave = calloc((size_t)lines, 2 * ((size_t)s->columns + 1) * sizeof *wave), *line;
@@ -160,7 +164,7 @@ static int fw_make_sea(fw_series *series, const fw_sea *s, const double *paramet
     line = wave + 2 * lines;
     for (i = 0; i < s->seas; i++) {
         if (parameter[s->first[i] + SEA_HS] <= 0.0) continue;
-        fw_add_sea(s, parameter, i, period, lines, line, wave);
+        fw_add_sea(s, parameter, i, drag_growth, period, lines, line, wave);
         if (s->drifts) fw_add_drift(s, FW_TURN / period, parameter[s->first[i] + SEA_HEADING], wave, lines, line);
     }
     ok = fw_synthesise(series, line, lines, s->columns);

@@ -9,7 +9,6 @@ import numpy as np
 from fowtio.export.fmu.description import Description, describe
 from fowtio.export.fmu.tables import (
     REPEAT_PERIOD,
-    DragTable,
     FmuRotor,
     FmuTables,
     NoiseTable,
@@ -18,6 +17,7 @@ from fowtio.export.fmu.tables import (
     TurbulenceTable,
 )
 from model.environment.sea import SeaState
+from model.state_space.hull_drag import HullDrag
 from model.state_space.line_drag import LineDrag
 from model.state_space.ports import (
     DEVIATIONS,
@@ -87,6 +87,17 @@ NOISE_EDGES = np.array([0.1, 0.2, 1.0]) + 0.5 / REPEAT_PERIOD  # Hz, between two
 NOISE_FACTOR = np.array([[[2, 1e-3, 1e8j], [0, 2e-3, 0]], [[1, 0, 5e7], [0, 1e-3j, 3e7]]])
 NOISE_SCALE, INTENSITY = 2.0, 0.1
 HARMONIC, ROTOR_SPEED = 3.0 - 4.0j, 1.2  # of Small at three times the rotor speed [rad/s]
+_ALONG_X = np.eye(1, 12).reshape(1, 2, 6)
+PLATE = HullDrag(  # one element with K = 1 kg/m, at two operating points
+    motion=_ALONG_X,
+    force=_ALONG_X,
+    current=np.zeros((1, 2)),
+    one_sided=np.zeros(1),
+    squares=np.zeros((2, 1, 3, 2)),
+    damping=np.zeros((2, 6, 6)),
+    height=1.0,
+    intensity=np.zeros(2),
+)
 LINE_DRAG = LineDrag(
     outputs=("T[1]",), growth=np.full(1, 0.5), amplitude=np.ones(1), centre=np.ones(1), corner=0.1
 )
@@ -143,12 +154,13 @@ def scheduled(rotor: FmuRotor | None = None) -> Description:
             heading=np.array([0.0, 2 * np.pi]),
             columns=WAVE_FORCES,
             force=np.ones((2, 2, 6), dtype=complex),
+            drag=np.ones((2, 2, 6), dtype=complex),
             start=(calm, calm),
             drift=np.ones((20, 20, 6), dtype=complex),
             drift_band=(0.0, 0.01),
         ),
         sea_noise=replace(noise, columns=WAVE_FORCES[3:]),
-        drag=DragTable(height=np.array([0.0, 30.0]), damping=np.ones((2, 6, 6)), reference=0.0),
+        drag=replace(PLATE, force=1e-9 * PLATE.force),  # too weak to disturb closed forms
         tension=TensionTable(
             outputs=("T[1]",),
             motion=np.eye(2, 6),

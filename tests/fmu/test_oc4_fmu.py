@@ -19,12 +19,10 @@ from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.simulation.simulate import simulate_fmu
 from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import platform_matrix
 from model.environment.rotor_wind import rotor_spectra
 from model.environment.sea import SeaState, directional_spectrum, wave_spectrum
 from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record
-from model.interpolation import interpolate
 from model.mooring.system import mooring_state
 from model.state_space.rational import frequency_response
 from model.state_space.sensitivity import excited
@@ -33,6 +31,7 @@ from model.system.assemble import natural_modes
 pytestmark = pytest.mark.extended
 
 STILL = {"Wave.ForceY": 1e-9}  # a wave from outside, however small, ends the internal sea
+LINEAR = {"Settings.LinearDrag": 1}  # to compare with linear equations, and for steps of any length
 MOTIONS = [f"Platform.{d.capitalize()}" for d in PLATFORM_DOFS]
 
 
@@ -151,7 +150,7 @@ def test_free_decay_has_the_models_periods_and_damping(parked):
                 "Tower.TopDeflectionFA" if name == "tower_fa1" else f"Platform.{name.capitalize()}"
             )
             step = 2 * np.pi / omega / 40
-            series = runner.run(40 * 12, step, STILL, [channel], start)[:, 0]
+            series = runner.run(40 * 12, step, STILL, [channel], start | LINEAR)[:, 0]
             t = np.arange(len(series)) * step
             use = t > 2 * 2 * np.pi / omega  # two cycles for the memory of the water to settle
             period, damping = _fit_decay(t[use], series[use], omega, zeta)
@@ -211,11 +210,11 @@ def test_a_short_crested_sea(parked):
     sea = SeaState(significant_height=4.0, peak_period=11.0, gamma=2.0, spreading=3.0)
     start = {"Sea.Hs": 4.0, "Sea.Tp": 11.0, "Sea.Gamma": 2.0, "Sea.Spreading": 3.0}
     with Runner(parked.files["2.0"]) as runner:
-        std = runner.run(4 * 7200, 0.5, {}, MOTIONS[:2], start)[7200:].std(axis=0)
+        std = runner.run(4 * 7200, 0.5, {}, MOTIONS[:2], start | LINEAR)[7200:].std(axis=0)
     loads = found.solved[0].waves
     columns = np.argsort(loads.heading)[:-1]  # the last is the first
     waves = directional_spectrum(sea, omega, loads.heading[columns])
-    gain = _gain_in_sea(found, omega, 4.0)[:, :2]
+    gain = _gain(found, omega)[:, :2]
     force = np.stack([loads.at(omega, k)[:, :6] for k in columns])
     variance = np.einsum("mn,mnc->c", waves, np.abs(np.einsum("nck,mnk->mnc", gain, force)) ** 2)
     # one random direction for each of some hundred waves near the peak
@@ -286,7 +285,8 @@ def test_a_force_at_the_tower_top(parked):
     with Runner(parked.files["2.0"]) as runner:
         # one step of a million seconds: exact discretisation has no limit, and all has died out
         rest, loaded = (
-            runner.run(1, 1e6, STILL | {"Tower.TopForceX": f}, outputs)[1] for f in (0.0, force)
+            runner.run(1, 1e6, STILL | {"Tower.TopForceX": f}, outputs, LINEAR)[1]
+            for f in (0.0, force)
         )
     top, base = 87.6, 10.0  # m: the OC4 tower (NREL/TP-5000-60601, table 2-1)
     generalised = np.zeros(len(system.dofs))
@@ -350,7 +350,8 @@ def test_a_point_on_the_tower_moves_with_it(parked):
     names += [f"Platform.{motion}" for motion in ("Surge", "Pitch", "Yaw")] + ["Tower.BaseTorsion"]
     with Runner(parked.files["2.0"]) as runner:
         rest, pushed = (
-            runner.run(1, 1e6, STILL | {"Point.gangway.ForceX": f}, names)[1] for f in (0.0, 1e5)
+            runner.run(1, 1e6, STILL | {"Point.gangway.ForceX": f}, names, LINEAR)[1]
+            for f in (0.0, 1e5)
         )
     place, shear, surge, pitch, yaw, torsion = pushed - rest
     assert torsion == pytest.approx(3 * 1e5, rel=0.01)  # the weight has a small arm as it rolls
@@ -378,7 +379,7 @@ def test_tensions_under_a_steady_force(parked, force):
     names = [f"Mooring.{end}Tension[{k}]" for end in ("Fairlead", "Anchor") for k in (1, 2, 3)]
     loads = STILL | {f"Platform.ExternalForce{a}": f for a, f in pull.items()}
     with Runner(parked.files["3.0"]) as runner:
-        found = runner.run(1, 1e6, loads, MOTIONS + names)[1]
+        found = runner.run(1, 1e6, loads, MOTIONS + names, LINEAR)[1]
     state = mooring_state(system.mooring, found[:6])
     known = np.concatenate([state.fairlead_tension, state.anchor_tension])
     assert np.hypot(*found[:2]) > 8  # m: straight on from the mean position, they err by over 10 %
@@ -447,7 +448,7 @@ def test_wind(oc4, tmp_path):
     steady = {"Wind.TurbulenceIntensity": 0.0}
     with Runner(exported.files["2.0"]) as runner:
         assert runner.constant("Wind.Speed") == 11.0
-        one = runner.run(1, 1e7, {"Wind.Speed": 12.0}, [*names, "Wind.RelativeSpeed"])
+        one = runner.run(1, 1e7, {"Wind.Speed": 12.0}, [*names, "Wind.RelativeSpeed"], LINEAR)
         gusty = runner.run(7200, 0.5, {}, names, {"Wind.MeanOffset": 0.0})
         gradients = runner.run(600, 0.5, {}, names, steady | {"Wind.GradientIntensity": 0.2})
     point, stiffness = result.point, exported.linearised.reduction.equations.stiffness
@@ -557,7 +558,7 @@ def _sea_lines(path, start):
     """
     period, step = 3600.0, 0.1
     with Runner(path) as runner:
-        series = runner.run(3 * 36000, step, {}, ["Sea.Elevation", *MOTIONS], start)
+        series = runner.run(3 * 36000, step, {}, ["Sea.Elevation", *MOTIONS], start | LINEAR)
     return np.fft.rfft(series[2 * 36000 : 3 * 36000], axis=0) / 18000, period
 
 
@@ -571,11 +572,9 @@ def _beside_the_model(exported, comparison):
     return replace(comparison, model=raos, counted=counted)
 
 
-def _gain_in_sea(found, omega, height):
-    """Channels per force (n, c, 6) with the drag of a sea of this height."""
-    table, equations = found.inside.drag, found.solved[0].equations
-    change = platform_matrix(equations.dofs, interpolate(height, table.height, table.damping))
-    return replace(equations, damping=equations.damping + change).responses(omega)[1][..., :6]
+def _gain(found, omega):
+    """Channels per force (n, c, 6)."""
+    return found.solved[0].equations.responses(omega)[1][..., :6]
 
 
 def _assert_responses(parked, lines, omega, band, column):
@@ -584,7 +583,7 @@ def _assert_responses(parked, lines, omega, band, column):
     """
     found = parked.linearised
     data = np.unique([np.argmin(np.abs(omega - w)) for w in found.result.model.hydro.omega])
-    gain = _gain_in_sea(found, omega[data], 4.0)
+    gain = _gain(found, omega[data])
     known = np.einsum("nck,nk->nc", gain, found.solved[0].waves.at(omega[data], column)[:, :6])[
         :, :6
     ]
@@ -603,4 +602,4 @@ def test_modes_that_head_seas_do_not_excite_do_not_prevent_the_check(oc4_folder,
     """Sway would need more than an hour to decay, but it is at rest by symmetry."""
     deck = oc4_folder / "input" / "oc4.fst"
     result = cli("fmu", deck, "--inputs", "sea", "--check", "--json", "-o", tmp_path / "oc4.fmu")
-    assert [check["passed"] for check in json.loads(result.out)["checks"]] == [True, True]
+    assert [check["passed"] for check in json.loads(result.out)["checks"]] == [True, True, True]

@@ -14,6 +14,7 @@ from fowtio.export.fmu.accuracy import FATIGUE_TOLERANCE, TOLERANCE
 from fowtio.export.fmu.export import Exported
 from fowtio.export.fmu.names import input_name
 from fowtio.export.fmu.omissions import fits_internal_sea
+from fowtio.export.fmu.release_check import RELEASE_TOLERANCE, checks_drag, release_errors
 from fowtio.export.fmu.simulation.runner import Runner, need_fmpy
 from fowtio.export.fmu.tables import REPEAT_PERIOD
 from fowtio.progress import entry_point, log
@@ -36,7 +37,7 @@ TRANSIENT = 600.0  # s before each record, at least: about five periods of surge
 STANDARD_ERRORS = 3.0  # by which a statistic may exceed its tolerance
 _AT_REST = 1e-4  # of the largest σ with the same unit; smaller values are errors of the fits
 _LEAST_SHARE = 0.05  # of the σ of a channel; a smaller transient changes it by about 0.1 %
-_STEADY = {"Wind.TurbulenceIntensity": 0.0, "Rotor.PeriodicLoads": 0.0}
+_STEADY = {"Wind.TurbulenceIntensity": 0.0, "Rotor.PeriodicLoads": 0.0, "Settings.LinearDrag": 1}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -121,8 +122,20 @@ def check_fmu(exported: Exported) -> list[Finding]:
     out = []
     for version, path in exported.files.items():
         log.info(f"checking FMI {version}")
-        out += [*check_file(path), *_simulations(exported, path)]
+        out += [*check_file(path), check_releases(exported, path), *_simulations(exported, path)]
     return out
+
+
+def check_releases(exported: Exported, path: Path) -> Finding:
+    """Release every initial value of the binary, and name the one with the largest error."""
+    with Runner(path) as runner:
+        errors = release_errors(exported, runner)
+    worst = max(errors, key=errors.__getitem__)
+    text = f"largest error {100 * errors[worst]:.1f} % ({worst})"
+    if not checks_drag(exported):
+        text += " at the start; comparing the decay needs drag and the inputs wave_force"
+    name = f"{path.name}: release of each initial value"
+    return Finding(name=name, passed=errors[worst] <= RELEASE_TOLERANCE, text=text)
 
 
 def check_file(path: str | Path) -> list[Finding]:

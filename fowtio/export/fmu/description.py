@@ -10,6 +10,7 @@ import numpy as np
 
 from fowtio.export.fmu.names import DISPLAY, NOMINAL, initial_name, input_name, output_name, si_unit
 from fowtio.export.fmu.tables import SEA_TOP, FmuTables, SeaTable, TurbulenceTable
+from model.conventions import PLATFORM_DOFS, dof_unit
 from model.environment.sea import default_gamma
 from model.reuse import cached_property
 from model.state_space.state_space import ModalForm, StateSpace, modal_form
@@ -165,7 +166,7 @@ class Description:
 
     @property
     def linear(self) -> bool:
-        """Whether the FMU is a linear system with constant matrices, but for line tensions."""
+        """Whether the FMU is a linear system with constant matrices, but for drag and tensions."""
         return len(self.points) == 1 and not self.extra_states
 
     @cached_property
@@ -241,7 +242,7 @@ def describe(
         variables=(
             FmuVariable(name="time", kind="time", index=0, unit="s", description="time"),
             *_inputs(space, outside),
-            *_parameters(space, inside, bool(outside)),
+            *_parameters(space, inside, bool(outside), own),
             *_constants(space),
             *_outputs(space, points, outside, hidden),
             *(_states(space, points, outside, extra) if model_exchange else []),
@@ -432,7 +433,9 @@ def _feeds(space: StateSpace, row: np.ndarray, outside: Sequence[str]) -> tuple[
     return tuple(input_name(n)[0] for n in outside if row[space.inputs.index(n)] != 0)
 
 
-def _parameters(space: StateSpace, inside: FmuTables, has_inputs: bool) -> list[FmuVariable]:
+def _parameters(
+    space: StateSpace, inside: FmuTables, has_inputs: bool, own: int
+) -> list[FmuVariable]:
     """Parameters: real ones, then integers."""
     out = []
     if inside.sea is not None:
@@ -449,8 +452,23 @@ def _parameters(space: StateSpace, inside: FmuTables, has_inputs: bool) -> list[
             "from their values at the last communication point"
         )
         out.append(_integer("Settings.InputInterpolation", 0, 1, text))
+    if inside.drag is not None:
+        out.append(_linear_drag_parameter(inside.drag.equivalent_velocities(own)))
     kinds = ([v for v in out if v.kind == kind] for kind in ("parameter", "integer"))
     return [replace(v, index=k) for group in kinds for k, v in enumerate(group)]
+
+
+def _linear_drag_parameter(velocities: np.ndarray) -> FmuVariable:
+    """The switch to linear drag, which names the velocity amplitudes (6,) at which that holds."""
+    amplitudes = ", ".join(
+        f"{velocity:.2g} {dof_unit(dof)}/s in {dof}"
+        for dof, velocity in zip(PLATFORM_DOFS, velocities, strict=True)
+        if velocity > 0
+    )
+    text = "drag of the hull: 0 quadratic, 1 linear, which holds in the exported load case"
+    if amplitudes:
+        text += f", and in still water at velocity amplitudes of {amplitudes}"
+    return _integer("Settings.LinearDrag", 0, 1, text)
 
 
 def _real(name: str, unit: str, start: float, text: str, low: float, high: float) -> FmuVariable:

@@ -30,7 +30,7 @@ from fowtio.results.checks.rotor import substitute_alerts
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
 from model.describe import brief_repr
-from model.state_space.equations import WINDS
+from model.state_space.equations import WINDS, froude_factor
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS
 from model.state_space.tension_table import OFFSETS
 from model.state_space.wind_filter import rotor_gain
@@ -309,6 +309,7 @@ def _notes(model: Model, linearised: Linearised) -> dict:
         "live_motion_error": None if live is None else [round(float(e), 3) for e in live.error],
         "reduction_bound": linearised.reduction_bound,
         "wave_heading_rad": linearised.headings,
+        "froude_factor": froude_factor(model.hydro),
         "hub_height_m": model.structure.hub_height,
         "hub_displacement": {n: float(arm) for n, arm in zip(names, hub, strict=True) if arm},
         **_rotor_gain(model, linearised),

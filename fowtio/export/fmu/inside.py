@@ -24,7 +24,6 @@ from fowtio.export.fmu.tables import (
     DRIFT_TOP,
     REPEAT_PERIOD,
     SEA_TOP,
-    DragTable,
     FmuRotor,
     FmuTables,
     NoiseTable,
@@ -45,9 +44,16 @@ from model.hydro.coefficients import HydroCoefficients, headings_cover
 from model.hydro.drag.drift_damping import damped
 from model.hydro.drag.linearisation import linear_drag_model
 from model.hydro.qtf import QTF
+from model.interpolation import interpolate
 from model.loads.channels import response_spectra
 from model.mooring.channels import is_tension
 from model.state_space.equations import LinearEquations, force_signals, froude_factor
+from model.state_space.hull_drag import (
+    HullDrag,
+    hull_drag,
+    third_order_damping,
+    with_fewer_elements,
+)
 from model.state_space.line_drag import HIGH_PASS, LineDrag, line_drag
 from model.state_space.ports import WAVE_FORCES, load_port
 from model.state_space.reduction import Reduction
@@ -55,11 +61,9 @@ from model.state_space.remainder import line_loads, missed_line_loads
 from model.state_space.tension_table import TensionTable, tension_table
 from model.state_space.wind_filter import averaging_filter
 from model.system.assemble import System, to_platform
-from model.system.response import Response, solve
+from model.system.response import Response, platform_drag, solve
 from model.turbine.structure.kinematics import ROOT_CHANNELS
 
-HEIGHTS = (0.0, 0.5, 1.0, 2.0, 4.0, 8.0)  # of the load case's waves, for which drag is solved
-MAX_HEIGHT = 20.0  # m
 SEA_STEP = (
     0.025  # rad/s; the phase of the force on a column 50 m aside turns by 0.25 rad at 1 rad/s
 )
@@ -113,10 +117,11 @@ def inside_of(
     if "wind" in groups and result.point.rotor and (rotor is not None or len(points) > 1):
         winds = [(nominal_wind(result.model, p.wind_speed), p.rotor) for p in points if p.rotor]
         measured = np.stack([averaging_filter(wind, blades) for wind, blades in winds])
+    drag = drag_of([case.result for case in solved])
     return FmuTables(
         sea=_sea(solved[own]) if sea else None,
         sea_noise=_sea_noise(result) if sea else None,
-        drag=_drag(result) if sea else None,
+        drag=None if drag is None else with_fewer_elements(drag),
         turbulence=_turbulence(solved, reductions, own) if "turbulence" in groups else None,
         periodic=_periodic(solved),
         rotor=rotor,
@@ -203,6 +208,7 @@ def _sea(solved: SolvedCase) -> SeaTable:
         heading=heading,
         columns=tuple(map(load_port, waves.names)),
         force=np.stack([waves.at(omega, column) for column in columns]),
+        drag=interpolate(omega, waves.omega, waves.drag[columns, :, :6], 1),
         start=tuple(jonswap_sea(sea) for sea in (first, *(others[:1] or [none]))),
         drift=drift_table(drift, first.heading),
         drift_band=(0.0, 0.0) if drift is None else (drift.band[0], min(drift.band[1], DRIFT_TOP)),
@@ -248,18 +254,27 @@ def _height(case: LoadCase) -> float:
     return float(np.hypot.reduce(heights))
 
 
-def _drag(result: LoadCaseResult) -> DragTable | None:
-    """Table of the drag in lower and higher waves of the same spectrum, with quasi-static lines."""
-    height, drive = _height(result.case), _first_order(result.response.excitation)
-    if height == 0 or not np.any(result.response.drag_damping):
+def drag_of(results: Sequence[LoadCaseResult]) -> HullDrag | None:
+    """Return all unfiltered drag of the hull in load cases with one sea; None if there is none."""
+    options, system = results[0].model.options, results[0].point.system
+    drag = platform_drag(system, linear_drag_model(options.drag_model))
+    if drag.model == "none" or not (drag.members.factor.any() or system.quadratic_damping.any()):
         return None
-    system = with_rotor(result.model, result.point, result.rotor)
-    system = replace(system, mooring=system.mooring and replace(system.mooring, dynamics=None))
-    factors = [f for f in HEIGHTS if f <= 1 or f * height <= MAX_HEIGHT]
-    seas = (replace(drive, wave_spectrum=drive.wave_spectrum * f**2) for f in factors)
-    damping = np.stack([_with_linear_drag(result, system, sea).drag_damping for sea in seas])
-    change = damping - damping[factors.index(1.0)]
-    return DragTable(height=height * np.array(factors), damping=change, reference=height)
+    third_order = []
+    for result in results:
+        modes = result.point.modes
+        rigid = np.isin(modes.names, PLATFORM_DOFS)
+        shape = reindex(modes.shape[:, rigid].real, result.point.system.dofs, PLATFORM_DOFS, 0)
+        third_order.append(
+            third_order_damping(drag, result.response, modes.frequency[rigid], shape)
+        )
+    return hull_drag(
+        drag,
+        [result.response for result in results],
+        np.stack(third_order),
+        height=_height(results[0].case),
+        intensity=np.array([turbulence_intensity(result.case, options) for result in results]),
+    )
 
 
 def nominal_wind(model: Model, speed: float) -> WindState:

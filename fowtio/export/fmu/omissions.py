@@ -83,6 +83,8 @@ def _in_forces(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tupl
     forces = [] if result.model.mooring is None else ["the mooring stiffness"]
     if result.response.lines is not None:
         forces.append("the forces of the dynamic lines")
+    if point.system.drag.cutoff.any():
+        forces.append("the drag with a high-pass filter")
     forces += [f"the force {force.name!r}" for force in result.model.forces]
     if forces:
         yield INFO, f"keeps {', '.join(forces)} as linearised in the sea of its load case"

@@ -23,7 +23,7 @@ import numpy as np
 
 from fowtio.errors import ModelError
 from fowtio.export.fmu.description import DEFAULT_STOP, LARGEST_PART, Description
-from fowtio.export.fmu.names import NOMINAL
+from fowtio.export.fmu.names import FROUDE_POWERS, NOMINAL
 
 INTERVAL = 5.0  # s between the values in the file
 COLUMNS = 8  # outputs in the file, those of the description that move first
@@ -50,7 +50,7 @@ def reference_files(
         The binary for this computer, and the folder of the data file.
     """
     inputs = d.of_kind("input")[:1] if d.inside.sea is None else ()
-    values = {d.reference(v.name): (v.start or 0.0) + NOMINAL.get(v.unit, 1.0) for v in inputs}
+    values = {d.reference(v.name): (v.start or 0.0) + _drive(d, v.unit) for v in inputs}
     outputs = d.of_kind("output")
     fmu = _Instance(library, resources, version, d.token)
     table = _simulate(fmu, values, [d.reference(v.name) for v in outputs])
@@ -62,6 +62,11 @@ def reference_files(
         drive = np.tile(list(values.values()), (2, 1))
         files["in.csv"] = _csv([inputs[0].name], [0.0, DEFAULT_STOP], drive)
     return {f"documentation/{d.identifier}_{name}": text for name, text in files.items()}
+
+
+def _drive(d: Description, unit: str) -> float:
+    """Size of the driving input. Under a full-scale force, the drag of a basin model diverges."""
+    return NOMINAL.get(unit, 1.0) * d.notes.get("froude_factor", 1.0) ** FROUDE_POWERS.get(unit, 0)
 
 
 def _csv(names: list[str], time, values: np.ndarray) -> bytes:

@@ -10,6 +10,7 @@ import numpy as np
 from model.conventions import frozen, turn_about_z
 from model.environment.sea import SeaState
 from model.hydro.qtf import QTF
+from model.state_space.hull_drag import HullDrag
 from model.state_space.line_drag import LineDrag
 from model.state_space.tension_table import TensionTable
 from model.turbine.aero.performance import RotorPerformance
@@ -38,6 +39,8 @@ class SeaTable:
         The six wave forces, then loads on other bodies and direct terms of channels.
     force : (m, n, l) complex array
         Per metre of amplitude.
+    drag : (m, n, 6) complex array
+        The part of the wave forces that is drag, and so grows with the wave height.
     start : tuple of SeaState
         Seas at the start, at most two, each with height and peak period.
     drift : (k, k, 6) array
@@ -51,6 +54,7 @@ class SeaTable:
     heading: np.ndarray
     columns: tuple[str, ...]
     force: np.ndarray
+    drag: np.ndarray
     start: tuple[SeaState, ...]
     drift: np.ndarray
     drift_band: tuple[float, float]
@@ -162,25 +166,6 @@ class FmuRotor:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class DragTable:
-    """Change of the drag damping with the sea.
-
-    Attributes
-    ----------
-    height : (j,) array
-        Significant wave height, ascending [m].
-    damping : (j, 6, 6) array
-        Of the platform, less that of the load case.
-    reference : float
-        Significant wave height of the load case [m].
-    """
-
-    height: np.ndarray
-    damping: np.ndarray
-    reference: float
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
 class FmuTables:
     """What an FMU has inside beside the motions; each part may be missing.
 
@@ -201,7 +186,7 @@ class FmuTables:
     turbulence: TurbulenceTable | None = None
     sea_noise: NoiseTable | None = None
     periodic: PeriodicTable | None = None
-    drag: DragTable | None = None
+    drag: HullDrag | None = None
     rotor: FmuRotor | None = None
     tension: TensionTable | None = None
     line_drag: tuple[LineDrag, ...] | None = None

@@ -61,8 +61,8 @@ def stability_alerts(*matrices: np.ndarray) -> Iterator[Alert]:
             code="state_space_unstable",
             message=f"The state space is unstable: a pole at {abs(pole.imag) / 2 / np.pi:.3g} Hz "
             f"has the real part {pole.real:.2g} 1/s.",
-            remedy="Its frequency response is valid, but a simulation diverges. Compare with the "
-            "damping in fowtio modes; drag adds damping in a higher sea.",
+            remedy="Its frequency response is valid, but a linear simulation diverges. Compare "
+            "with the damping in fowtio modes; drag adds damping in a higher sea.",
         )
 
 

@@ -16,6 +16,7 @@ from fowtio.results.checks.hull import basin_scale, cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.environment.sea import moments
+from model.hydro.drag.forces import MorisonDrag
 from model.loads.channels import MOTION_CHANNELS, channel_transfer
 from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
 from model.loads.fatigue import stress_moments
@@ -40,14 +41,12 @@ _CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to 
 @check("loads", "unstable", "Check the damping.", severity=ERROR)
 def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Drag limits an unstable motion; a small limit cycle is negligible in waves."""
-    system, modes = item.point.system, item.point.modes
     for name, ratio, text in _unstable_modes(item.point, item.response, item.case.name):
         if is_rotor_mode(name):  # reported for the operating point
             continue
         remedy = _more_damping(item.point, name)
-        amplitude = limit_amplitude(system, modes, modes.names.index(name))
-        turns = dof_unit(name) == "rad"
-        if amplitude < (np.radians(2) if turns else 0.1 * cube_side(model.hydro)):
+        if (amplitude := _small_limit_cycle(item.point, name)) is not None:
+            turns = dof_unit(name) == "rad"
             size = f"{np.degrees(amplitude):.2g}°" if turns else f"{amplitude:.2g} m"
             text = f"{text} Drag limits its amplitude to {size}."
             if ratio > -DAMPING_MARGIN:
@@ -56,6 +55,13 @@ def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
                 yield WARNING, text, remedy
         else:
             yield ERROR, text, remedy
+
+
+def _small_limit_cycle(point: OperatingPoint, mode: str) -> float | None:
+    """Return the amplitude [m, rad] to which drag limits an unstable mode; None if it is large."""
+    amplitude = limit_amplitude(point.system, point.modes, point.modes.names.index(mode))
+    small = np.radians(2) if dof_unit(mode) == "rad" else 0.1 * cube_side(point.system.hydro)
+    return amplitude if amplitude < small else None
 
 
 def _more_damping(point: OperatingPoint, mode: str) -> str:
@@ -80,7 +86,8 @@ def _more_damping(point: OperatingPoint, mode: str) -> str:
 
 
 def require_stable(point: OperatingPoint, response: Response, case_name: str) -> None:
-    """Raise CheckError if a mode has negative damping, including the drag of a load case."""
+    """Raise CheckError if a mode has negative damping, unless quadratic drag keeps it small."""
+    drag_acts = MorisonDrag.name in response.forces
     require_plausible(
         Alert(
             severity=ERROR,
@@ -90,6 +97,7 @@ def require_stable(point: OperatingPoint, response: Response, case_name: str) ->
             states=(case_name,),
         )
         for name, _, text in _unstable_modes(point, response, case_name)
+        if is_rotor_mode(name) or not drag_acts or _small_limit_cycle(point, name) is None
     )
 
 

@@ -210,7 +210,7 @@ class _LinearDrag(LinearisedForce):
         )
 
     def update(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
-        return drag_coefficients(self.problem, *_velocity_products(self.problem, motion))
+        return drag_coefficients(self.problem, *velocity_products(self.problem, motion))
 
     def result(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
         return damping_and_force(self.problem, coefficients)[0]
@@ -239,7 +239,7 @@ class _FilteredDrag(_LinearDrag):
         return gain[..., None] * super().result(motion, coefficients) * gain[:, None]
 
 
-def _velocity_products(problem: DragProblem, motion: Motion) -> tuple[np.ndarray, np.ndarray]:
+def velocity_products(problem: DragProblem, motion: Motion) -> tuple[np.ndarray, np.ndarray]:
     """Return the covariance of the body's velocities, and their products with the waves."""
     m = problem.elements.water.shape[-2]
     return motion.velocity_covariance, motion.velocity[:, :, :m] * motion.amplitude[:, None, :m]
@@ -266,7 +266,7 @@ def _receptance(motion: Motion) -> np.ndarray:
 def _groups(problem: DragProblem, motion: Motion, rates: PlatformRates) -> ElementGroups:
     """Return the groups of elements with similar velocities."""
     elements = problem.elements.rounded()
-    covariance = relative_covariance(problem, *_velocity_products(problem, motion))
+    covariance = relative_covariance(problem, *velocity_products(problem, motion))
     return group_elements(elements, problem.quadratic, covariance, rates)
 
 
@@ -341,7 +341,7 @@ class _CubicDrag(LinearisedForce):
 
     def _linear(self, motion: Motion) -> np.ndarray:
         motion = self.drag.filtered(motion)
-        return drag_coefficients(self.problem, *_velocity_products(self.problem, motion))
+        return drag_coefficients(self.problem, *velocity_products(self.problem, motion))
 
 
 @dataclass(frozen=True, eq=False)
@@ -396,7 +396,7 @@ class _MeanDrag(LinearisedForce):
         return LinearTerms(mean_force=coefficients @ self.problem.elements.motion[0])
 
     def update(self, motion: Motion, coefficients: np.ndarray | None) -> np.ndarray:
-        products = _velocity_products(self.problem, self.drag.filtered(motion))
+        products = velocity_products(self.problem, self.drag.filtered(motion))
         increase = self.problem.elements.mean_force(relative_covariance(self.problem, *products))
         return increase.reshape(len(increase), -1)
 

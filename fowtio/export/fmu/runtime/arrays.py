@@ -16,11 +16,11 @@ from fowtio.export.fmu.tables import (
     DRIFT_STEP,
     REPEAT_PERIOD,
     SEA_TOP,
-    DragTable,
     NoiseTable,
     PeriodicTable,
     SeaTable,
 )
+from model.state_space.hull_drag import HullDrag
 from model.state_space.line_drag import LineDrag
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS, WAVE_FORCES
 from model.state_space.state_space import ModalForm
@@ -36,6 +36,7 @@ NAMED_PARAMETERS = (
     "Wind.GradientIntensity",
     "Wind.Seed",
     "Rotor.PeriodicLoads",
+    "Settings.LinearDrag",
 )
 PLAIN_INPUT, WAVE_INPUT, WIND_INPUT, CONTROL_INPUT = range(4)
 UNBOUNDED = 1e300
@@ -137,6 +138,7 @@ def _sea(d: Description, sea: SeaTable) -> dict:
         "omega": sea.omega,
         "column": indices(d.columns, (*sea.columns, "sea_elevation")),
         "force": np.dstack([sea.force, np.ones(sea.force.shape[:2], dtype=complex)]),
+        "drag": sea.drag + 0j,
         "drift": sea.drift + 0j,
         "drift_band": sea.drift_band,
         "drift_step": DRIFT_STEP,
@@ -154,7 +156,7 @@ def _noise(d: Description, table: NoiseTable) -> dict:
     }
 
 
-def _drag(d: Description, drag: DragTable) -> dict:
+def _drag(d: Description, drag: HullDrag) -> dict:
     return vars(drag) | {"column": indices(d.columns, WAVE_FORCES)}
 
 

@@ -108,7 +108,7 @@ def _match_table(simulation: Simulation) -> Table:
         "Difference [%] | Correlation [:.4f]",
     )
     title = "FMU and reference, driven by the same waves"
-    note = f"After the first {simulation.discard:g} s. The drag of the hull is linearised."
+    note = f"After the first {simulation.discard:g} s."
     return Table(name="comparison", title=title, columns=heads, rows=tuple(rows), note=note)
 
 

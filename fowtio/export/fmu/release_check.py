@@ -1,0 +1,107 @@
+"""The release of every initial value of an FMU, in still water and steady wind.
+
+Each release is repeated with linear drag. The wave forces then replace that drag by Morison's drag
+of all members, computed here from the velocities of the first simulation. If the binary has the
+right drag, both simulations have the same motion, whatever its rotor and controller do.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import numpy as np
+
+from fowtio.export.fmu.export import Exported
+from fowtio.export.fmu.inside import drag_of
+from fowtio.export.fmu.names import FROUDE_POWERS, initial_name, input_name
+from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.progress import log
+from model.conventions import PLATFORM_DOFS
+from model.state_space.equations import froude_factor, motion_signals
+from model.state_space.ports import DRAG_VELOCITIES, WAVE_FORCES
+
+RELEASE_TOLERANCE = 0.05  # of the largest velocity; a few times the error of the reduced elements
+_STEP, _STEPS = 0.025, 2400  # s at full scale; a minute holds some periods of heave and pitch
+_SIZES = {"m": 1.0, "rad": 0.03, "m/s": 0.2, "rad/s": 0.005}  # of the releases at full scale
+_CALM = ("Sea.Hs", "Swell.Hs", "Wind.TurbulenceIntensity", "Rotor.PeriodicLoads")
+
+
+def checks_drag(exported: Exported) -> bool:
+    """Return whether an FMU has quadratic drag, and the inputs with which it is checked."""
+    linearised = exported.linearised
+    return linearised.inside.drag is not None and "wave_force" in linearised.groups
+
+
+def release_errors(exported: Exported, runner: Runner) -> dict[str, float]:
+    """Return the relative error of the release of each parameter `Initial.*`.
+
+    It is that of the displacements and velocities at the start or, if it is larger and
+    `checks_drag` holds, that of the platform velocities in the decay.
+    """
+    releases = _Releases(exported, runner)
+    space, errors = releases.space, {}
+    with _without_log():  # the repeated releases leave the range of linear drag on purpose
+        for k, state in enumerate(space.initial_names):
+            name, size = initial_name(state), releases.sizes[space.initial_units[k]]
+            errors[name] = releases.start_error({name: size}, size * space.initial[:, k])
+            if checks_drag(exported):
+                errors[name] = max(errors[name], releases.decay_error({name: size}))
+    return errors
+
+
+class _Releases:
+    def __init__(self, exported: Exported, runner: Runner) -> None:
+        linearised = exported.linearised
+        scale = froude_factor(linearised.result.model.hydro)
+        self.runner = runner
+        self.space = linearised.spaces[linearised.own]
+        self.drag = drag_of([linearised.result])
+        self.step = _STEP / scale
+        self.sizes = {unit: size * scale ** FROUDE_POWERS[unit] for unit, size in _SIZES.items()}
+        self.calm = {name: 0.0 for name in _CALM if name in runner.variables}
+        # Displacements and velocities that depend on the states alone, by their rows.
+        kinematic = np.isin(self.space.output_units, list(_SIZES)) & ~self.space.d.any(axis=1)
+        names = {v.index: v.name for v in exported.description.of_kind("output")}
+        self.kinematic = [row for row in np.flatnonzero(kinematic).tolist() if row in names]
+        self.names = names
+
+    def start_error(self, release: dict[str, float], state: np.ndarray) -> float:
+        """Compare the first outputs with those of a state (n,) of the state space."""
+        rows = self.kinematic
+        change = self._run(1, rows, release, {})[0] - self._run(1, rows, {}, {})[0]
+        return self._largest(change - self.space.c[rows] @ state, rows)
+
+    def decay_error(self, release: dict[str, float]) -> float:
+        """Compare the decay with that under the drag of all members."""
+        assert self.drag is not None
+        space = self.space
+        rows = [space.outputs.index(name) for name in motion_signals(PLATFORM_DOFS, 1)]
+        decay = self._run(_STEPS, rows, release, {})
+
+        # The outputs belong to the reference point of the platform, and the drag to the origin.
+        at_origin = space.c[[space.outputs.index(name) for name in DRAG_VELOCITIES]]
+        velocity = decay @ (at_origin @ np.linalg.pinv(space.c[rows])).T
+        force = self.drag.element_forces(velocity).sum(axis=1) + velocity @ self.drag.damping[0].T
+        inputs = {input_name(name)[0]: force[:, k] for k, name in enumerate(WAVE_FORCES)}
+        repeated = self._run(_STEPS, rows, release | {"Settings.LinearDrag": 1}, inputs)
+        # A blade hardly moves the platform; its error refers to a hundredth of a usual release.
+        return self._largest(repeated - decay, rows) / max(self._largest(decay, rows), 0.01)
+
+    def _run(self, steps: int, rows: list[int], start: dict, inputs: dict) -> np.ndarray:
+        outputs = [self.names[row] for row in rows]
+        return self.runner.run(steps, self.step, inputs, outputs, self.calm | start)
+
+    def _largest(self, values: np.ndarray, rows: list[int]) -> float:
+        """Return the largest of the values (..., r) of some rows, over the size of a release."""
+        sizes = [self.sizes[self.space.output_units[row]] for row in rows]
+        return float(np.abs(values / sizes).max(initial=0.0))
+
+
+@contextmanager
+def _without_log() -> Iterator[None]:
+    was_disabled, log.disabled = log.disabled, True
+    try:
+        yield
+    finally:
+        log.disabled = was_disabled

@@ -1,0 +1,234 @@
+"""Quadratic drag of the hull beside state spaces that contain its linearisation.
+
+A state space knows the velocity w of a drag element, but not that of the water around it. The drag
+of the flow r = current - w is therefore averaged over the random relative velocity of the load
+case, whose Borgman coefficient is b:
+
+    F = K √(b² + |r|²) r.
+
+This is Morison's drag in still water, and its statistical linearisation for a small r. Between
+these limits it is within 3 % of the Gaussian mean for a flow along one direction.
+
+The random motion of the hull is part of b already. To count it once, the nonlinear part of F has
+the factor max(0, 1 - L² / |w|²), where L is `COVERED` times σ of w. Both b² and L² are sums of a
+part of the waves and a part of the turbulence, which grow with the squares of their sizes.
+templates/fmu/drag.h evaluates the force.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+import numpy as np
+from numpy.typing import NDArray
+from scipy.optimize import nnls
+
+from model.dynamics.dofs import PLATFORM, reindex
+from model.dynamics.force import LinearisedForce
+from model.dynamics.motion import Motion
+from model.frequencies import integration_weights
+from model.hydro.drag.elements import borgman_coefficients
+from model.hydro.drag.forces import MorisonDrag, ThirdOrderDrag, velocity_products
+from model.hydro.drag.linearisation import DragProblem, relative_covariance
+from model.interpolation import interpolate
+from model.system.response import Response
+
+COVERED = 3.0  # faster motions add less than 1 % to the damping of a Gaussian velocity
+_TOLERANCE = 0.01  # root mean square of the relative error of the force with fewer elements
+_SAMPLES = 200  # velocities of that fit; their forces far outnumber the chosen elements
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class HullDrag:
+    """The drag of e elements, each with two directions, at k operating points.
+
+    Attributes
+    ----------
+    motion : (e, 2, 6) array
+        Velocity of the elements per unit of the platform velocities.
+    force : (e, 2, 6) array
+        Force on the platform per unit of |r| r [kg/m, kg].
+    current : (e, 2) array
+        [m/s]
+    one_sided : (e,) array
+        See `DragMembers`.
+    squares : (k, e, 3, 2) array
+        b² of both directions and L² [m²/s²], due to the waves and due to the turbulence.
+    damping : (k, 6, 6) array
+        The drag damping that the state spaces contain.
+    height : float
+        Significant wave height of the load case [m].
+    intensity : (k,) array
+        Its turbulence intensity.
+    """
+
+    motion: NDArray
+    force: NDArray
+    current: NDArray
+    one_sided: NDArray
+    squares: NDArray
+    damping: NDArray
+    height: float
+    intensity: NDArray
+
+    def element_forces(self, velocity: NDArray, borgman_square: NDArray | float = 0.0) -> NDArray:
+        """Return the forces (t, e, 6) that platform velocities (t, 6) add to those at rest.
+
+        `borgman_square` (e, 2) is b² [m²/s²]; it is zero in still water.
+        """
+
+        def signed_square(flow: NDArray) -> NDArray:
+            speed = np.sqrt(borgman_square + (flow**2).sum(axis=-1, keepdims=True))
+            return (speed + self.one_sided[:, None] * flow[..., :1]) * flow
+
+        flow = self.current - np.einsum("eai,ti->tea", self.motion, velocity)
+        change = signed_square(flow) - signed_square(self.current)
+        return np.einsum("tea,eai->tei", change, self.force)
+
+    def equivalent_velocities(self, point: int) -> NDArray:
+        """Return velocity amplitudes (6,) [m/s, rad/s] for the damping of an operating point.
+
+        A harmonic motion of this size loses as much energy by the damping as by the quadratic drag
+        in still water without current. The value is zero for a motion without drag.
+        """
+        speed = np.linalg.norm(self.motion, axis=1, keepdims=True)
+        per_amplitude = 8 / (3 * np.pi) * (self.force * speed * self.motion).sum(axis=(0, 1))
+        damping = np.diag(self.damping[point])
+        return np.divide(damping, per_amplitude, out=np.zeros(6), where=per_amplitude > 0)
+
+
+def hull_drag(
+    drag: MorisonDrag,
+    responses: Sequence[Response],
+    third_order: NDArray,
+    height: float,
+    intensity: NDArray,
+) -> HullDrag:
+    """Return all members and the quadratic damping matrix of a drag in k solved load cases.
+
+    `third_order` (k, 6, 6) is from `third_order_damping`; see `HullDrag` for the other arguments.
+    """
+    problems = [drag.problem(response.excitation.batched()) for response in responses]
+    members, quadratic = problems[0].elements, problems[0].quadratic
+    motion = members.motion.reshape(-1, 2, 6)
+    force = members.factors[0, ..., None] * motion
+    current = np.zeros((len(motion), 2)) if members.current is None else members.current
+
+    # Each column of the damping matrix is an element with one direction, in water at rest.
+    first_direction = np.array([[1.0], [0.0]])
+    columns = quadratic.matrix.T @ quadratic.motion
+    motion = np.vstack([motion, first_direction * quadratic.motion[:, None]])
+    squares = [_squares(*case, motion) for case in zip(problems, responses, strict=True)]
+    return HullDrag(
+        motion=motion,
+        force=np.vstack([force, first_direction * columns[:, None]]),
+        current=np.pad(current, [(0, len(columns)), (0, 0)]),
+        one_sided=np.pad(members.one_sided[0], (0, len(columns))),
+        squares=np.stack(squares),
+        damping=np.stack([response.forces[drag.name] for response in responses]) + third_order,
+        height=height,
+        intensity=intensity,
+    )
+
+
+def _platform_motion(response: Response) -> Motion:
+    """Return the motion whose causes are the waves, the wind and six incoherent components."""
+    omega, dofs = response.excitation.omega, response.dofs
+    values, vectors = np.linalg.eigh(reindex(response.incoherent, dofs, PLATFORM.dofs, 1, 2))
+    coherent = reindex(response.motion, dofs, PLATFORM.dofs, 0)
+    spectra = np.vstack([response.excitation.stacked(coherent.shape[1]), np.maximum(values.T, 0)])
+
+    def receptance() -> NDArray:
+        inverse = np.linalg.inv(response.dynamic_stiffness)
+        return np.moveaxis(reindex(inverse, dofs, PLATFORM.dofs, 1, 2), 0, -1)[None]
+
+    return Motion(
+        dofs=PLATFORM.dofs,
+        omega=omega,
+        mean=reindex(response.offset, dofs, PLATFORM.dofs)[None],
+        transfer=np.hstack([coherent, np.moveaxis(vectors, 0, -1)])[None],
+        amplitude=np.sqrt(spectra * integration_weights(omega))[None],
+        receptance=receptance,
+    )
+
+
+def _squares(problem: DragProblem, response: Response, element_motion: NDArray) -> NDArray:
+    """Return `HullDrag.squares` (e, 3, 2) of one load case."""
+
+    def in_motion(motion: Motion) -> NDArray:
+        body = element_motion @ motion.velocity_covariance[0] @ element_motion.mT
+        members = relative_covariance(problem, *velocity_products(problem, motion))[0]
+        borgman = borgman_coefficients(np.vstack([members, body[len(members) :]]))
+        limit = COVERED**2 * np.einsum("eaa->e", body)
+        return np.column_stack([np.einsum("eaa->ea", borgman) ** 2, limit])
+
+    motion, spectra = _platform_motion(response), response.excitation
+    # The incoherent motion, which is mostly slow drift, counts among the waves if there are any.
+    without_wind = motion.amplitude * spectra.wave_spectrum.any()
+    without_wind[:, len(spectra.heading) : response.motion.shape[1]] = 0.0
+    waves = in_motion(replace(motion, amplitude=without_wind))
+    return np.maximum(np.stack([waves, in_motion(motion) - waves], axis=-1), 0.0)
+
+
+def third_order_damping(
+    drag: MorisonDrag, response: Response, frequency: NDArray, shape: NDArray
+) -> NDArray:
+    """Return the matrix (6, 6) that damps m modes as the third-order drag of a response does.
+
+    The modes have the frequencies (m,) [rad/s] and the real platform motions `shape` (6, m).
+    """
+    cubic = ThirdOrderDrag(drag).linearise(response.offset, response.excitation.batched())
+    if ThirdOrderDrag.name not in response.forces or not isinstance(cubic, LinearisedForce):
+        return np.zeros((6, 6))
+    omega = response.excitation.omega
+    terms = cubic.terms(cubic.update(_platform_motion(response), None))
+    damping = np.asarray(terms.dynamic_stiffness)[0].imag / omega[:, None, None]
+    forces = np.einsum("mij,jm->im", interpolate(frequency, omega, damping), shape)
+    return forces @ np.linalg.pinv(shape)
+
+
+def with_fewer_elements(drag: HullDrag) -> HullDrag:
+    """Return some of the elements, weighted so that they have the force of all.
+
+    The weights are positive, so the drag still dissipates energy. This is the greedy cubature of
+    An, Kim and James, ACM Transactions on Graphics 27 (2008).
+    """
+    samples = _sampled_forces(drag)
+    target = samples.sum(axis=1)
+    size = np.linalg.norm(samples, axis=0) + 1e-300
+    directions = samples / size
+    chosen: list[int] = []
+    weights, error = np.zeros(0), target
+    while np.linalg.norm(error) > _TOLERANCE * np.linalg.norm(target) and len(chosen) < len(size):
+        chosen.append(int(np.argmax(error @ directions)))
+        weights = nnls(directions[:, chosen], target)[0]
+        error = target - directions[:, chosen] @ weights
+    kept = np.array(chosen, dtype=int)[weights > 0]
+    return replace(
+        drag,
+        motion=drag.motion[kept],
+        force=drag.force[kept] * (weights[weights > 0] / size[kept])[:, None, None],
+        current=drag.current[kept],
+        one_sided=drag.one_sided[kept],
+        squares=drag.squares[:, kept],
+    )
+
+
+def _sampled_forces(drag: HullDrag) -> NDArray:
+    """Return the scaled forces (s, e) at random velocities, in still water and in the load case."""
+    # In these coordinates all motions have a similar drag, even a spar's pitch about its middle.
+    factor = np.linalg.norm(drag.force, axis=2) / (np.linalg.norm(drag.motion, axis=2) + 1e-300)
+    values, vectors = np.linalg.eigh(np.einsum("ea,eai,eaj->ij", factor, drag.motion, drag.motion))
+    resisted = values > 1e-12 * values.max()
+    basis = vectors[:, resisted] / np.sqrt(values[resisted])
+
+    # Cubes of normal numbers often let one motion dominate, as it does in a free decay.
+    velocity = np.random.default_rng(0).normal(size=(_SAMPLES, basis.shape[1])) ** 3 @ basis.T
+    fastest = np.abs(drag.motion @ velocity.T).max(axis=(0, 1))
+    velocity *= (np.geomspace(0.1, 2.0, _SAMPLES) / fastest)[:, None]  # m/s
+    in_load_case = drag.squares[:, :, :2].sum(axis=-1).mean(axis=0)
+    forces = np.vstack([drag.element_forces(velocity), drag.element_forces(velocity, in_load_case)])
+    forces = forces @ basis
+    forces /= np.linalg.norm(forces.sum(axis=1), axis=1)[:, None, None] + 1e-300
+    return forces.mT.reshape(-1, len(drag.motion))
