@@ -82,6 +82,7 @@ nav:
       - Several floaters with shared moorings: how-to/farms.md
       - Site conditions and cost: how-to/site_and_fatigue.md
       - Simulate time series: how-to/simulate.md
+      - Decay, gust and shutdown: how-to/events.md
       - Elastic hull and member loads: how-to/elastic_hull.md
       - Sweep design parameters: how-to/sweep.md
       - Optimisation: how-to/optimisation.md
@@ -125,6 +126,7 @@ nav:
   - Validation:
       - Scorecard: validation/validation.md
       - Physics and statistics: validation/simulation.md
+      - Events: validation/event_validation.md
       - Elastic hull: validation/hull_validation.md
       - One input at a time: validation/differential.md
       - Hydrodynamics and mooring: validation/validation_examples.md

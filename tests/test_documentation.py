@@ -42,7 +42,7 @@ SLOW_COMMANDS = (
     r"^(loads|statespace|modes main|validate validation|contour .*--study)",
     r"^(run (study|spar|lin)/|simulate study/|fmu (my_study/oc4_operating|.*--check))",
     r"^(bem|linearise|mbc|openfast (?!main))",
-    r"^(fmu validation/|simulate (turbine|curtailed)\.fmu|tune .*--margin)",
+    r"^(fmu validation/|simulate (turbine|curtailed)\.fmu|simulate .*--shutdown|tune .*--margin)",
 )
 SHORTER = {  # options that are appended to a command; they override those of the page
     r"^(run|validate|simulate) ": "--no-figures",

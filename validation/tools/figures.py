@@ -77,6 +77,7 @@ OF_COMMANDS = {
     "explore": (["run my_study/oc4.fowt --explore"], "explorer.html"),
     "farms": (["run validation/shared_mooring/pair.fowt"], "plan_*.png"),
     "optimisation": (["optimise tuscany"], "hulls.png"),
+    "events": (["simulate my_study/oc4_operating.fowt --case op18 --shutdown 8"], "shutdown*.png"),
     "fmu": (["fmu my_study/oc4.fowt -o oc4.fmu", "simulate oc4.fmu --duration 900"], "series.png"),
     "controller": (
         [
