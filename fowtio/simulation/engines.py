@@ -76,7 +76,7 @@ def simulate_event(
     case = event_case(model, case, event)
     result = analysed_case(model, case)
     require_possible(event, result.point)
-    alerts = list(concerning(all_alerts(model, [result]), [case.name]))
+    alerts = _model_alerts(result, event)
     require_plausible(alerts)
     if duration is None:
         duration = event_duration(event, model, case, result.point)
@@ -100,6 +100,18 @@ def simulate_event(
     description = f"simulated {event.name} in load case {case.name}, seed {seed}"
     series = in_openfast_units(result, time, channels, description)
     return EventResponse(series, case, tuple(alerts))
+
+
+def _model_alerts(result: LoadCaseResult, event: Event) -> list[Alert]:
+    """Return the alerts of the load case.
+
+    Many floaters are unstable in a steady wind just above rated. An event that starts from rest
+    has a response nevertheless. A gust in waves needs a stationary one to start from.
+    """
+    alerts = concerning(all_alerts(result.model, [result]), [result.case.name])
+    if isinstance(event, OperatingGust) and has_waves(result.case):
+        return list(alerts)
+    return [replace(a, severity=WARNING) if a.code == "unstable" else a for a in alerts]
 
 
 def _by_harmonic_balance(

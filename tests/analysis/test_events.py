@@ -89,6 +89,15 @@ def test_an_event_has_the_waves_of_a_named_load_case(operating, event):
     assert series.channel("RotSpeed")[0] == pytest.approx(12.1, rel=0.03)
 
 
+@pytest.mark.extended
+def test_a_gust_at_rated_wind_starts_from_the_unstable_equilibrium(operating):
+    still = fowtio.SeaState(kind="still")
+    rated = fowtio.LoadCase(name="rated", wind_speed=11.4, turbulence=None, sea=still)
+    series = fowtio.simulate(operating, rated, event=OperatingGust("B"))
+    # The pull to the equilibrium disturbs the rotor by less than a tenth of what the gust does.
+    assert series.channel("RotSpeed")[0] == pytest.approx(12.1, abs=0.15)
+
+
 def test_the_command_takes_degrees_and_reports_the_decay(cli, tmp_path):
     done = cli("simulate", PARKED, "--release", "pitch=4", "-o", tmp_path, "--json")
     report = json.loads(done.out)
