@@ -111,12 +111,15 @@ def simulate(
     controller: Annotated[
         Path | None, option("input file of ROSCO (DISCON.IN), which then controls an FMU")
     ] = None,
+    inputs: Annotated[
+        Path | None, option("table of any inputs of an FMU over time, with their names as headings")
+    ] = None,
     library: Annotated[
         Path | None, option("another controller with a Bladed interface; default: package rosco")
     ] = None,
     allow_deck_libraries: DECK_LIBRARIES = False,
     duration: Annotated[
-        float | None, option("duration [s]; default: 3600 (FMU: as --elevation, else 600)")
+        float | None, option("duration [s]; default: 3600 (FMU: as its files, else 600)")
     ] = None,
     step: Annotated[
         float | None, option("time step [s]; default: resolves all channels; of an FMU, 0.1")
@@ -139,7 +142,7 @@ def simulate(
         from fowtio.results.simulation import write_simulation_of
         from fowtio.results.study_results import build
 
-        of_fmu = "controller library allow_deck_libraries discard start"
+        of_fmu = "controller inputs library allow_deck_libraries discard start"
         refuse_options(context, of_fmu, "it needs an FMU")
         given = {"duration": duration, "step": step, "waves": elevation, "wind": wind}
         return write_simulation_of(build(path), folder, case, seed, **given)
@@ -154,6 +157,7 @@ def simulate(
         duration=duration,
         step=step,
         elevation=elevation,
+        inputs=inputs,
         controller=controller,
         library=library,
         start=start_values(start or []),

@@ -506,6 +506,14 @@ static const char *fw_outside(fw_model *m)
         return "The wave height differs by more than a factor of 1.5 from that in which the drag forces are linearised.";
     for (k = 0; k < d->reaches; k++)
         if (fabs(fw_row(m, d->deviation[k])) > d->reach[k]) return "A motion has left the range in which the model is nearly linear.";
+    for (k = 0; k < 2 && d->tension.count; k++) {
+        const double cell = (fw_row(m, d->tension.offset[k]) - d->tension.first[k]) / d->tension.step[k];
+        if (cell < 0.0 || cell > d->tension.cells) return "The offset has left the table of the line tensions.";
+    }
+    if (d->has_rotor && !fw_in_table(&d->rotor.torque, m->now.flow.ratio, m->now.flow.pitch))
+        return "The tip-speed ratio or the blade pitch has left the rotor table.";
+    if (d->has_rotor && m->now.flow.braking == 0.0 && fw_extra(m, X_SPEED) < 0.5 * fw_scheduled(m, d->rotor.speed, 0))
+        return "The rotor has less than half the speed of the operating point.";
     return NULL;
 }
 

@@ -96,6 +96,13 @@ static double fw_coefficient(const fw_table *t, double ratio, double pitch)
     return fw_blend(fw_blend(low[0], low[1], y), fw_blend(high[0], high[1], y), x);
 }
 
+/* Whether a table has a value. The margin of half a cell is for a blade pitch that rests on its edge. */
+static int fw_in_table(const fw_table *t, double ratio, double pitch)
+{
+    const double x = (ratio - t->grid[0]) / t->grid[1], y = (pitch - t->grid[2]) / t->grid[3];
+    return x > -0.5 && x < t->ratios - 0.5 && y > -0.5 && y < t->pitches - 0.5;
+}
+
 /* From 0 in power production to 1 in a shutdown: how hard a blade pitch would brake the rotor at its operating speed. */
 static double fw_braking(const fw_rotor *r, double operating_speed, double wind, double pitch)
 {

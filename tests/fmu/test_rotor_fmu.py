@@ -9,7 +9,7 @@ from pathlib import Path
 import fatpack
 import numpy as np
 import pytest
-from fmu_samples import make
+from fmu_samples import WIND_SPEEDS, make, scheduled
 from rotor_in_wind import simulate
 
 import fowtio
@@ -167,6 +167,16 @@ def test_the_shaft_torque_after_a_step_of_the_generator_torque(oc4_folder, tmp_p
     assert power[swinging] == pytest.approx(0.944 * 30e3 * speed[swinging], rel=1e-3)
     spectrum = np.abs(np.fft.rfft(np.diff(shaft[swinging]), 10_000))
     assert 0.01 * spectrum.argmax() == pytest.approx(1.7, abs=0.1)
+
+
+def test_the_status_falls_as_soon_as_the_rotor_table_is_left(rotor, tmp_path):
+    """This table is not continued. At rated speed, its tip-speed ratios end at 3.6 and 40 m/s."""
+    winds = [RotorInWind(rotor=rotor, speed=speed, within=0.0) for speed in WIND_SPEEDS]
+    table = rotor_table(winds, WIND_SPEEDS, rotor.performance, controller=True, step=0.05)
+    wind = {"Wind.Speed": [14.0, 35.0, 45.0, 4.0, 3.0]}
+    with Runner(write_fmu(scheduled(table), tmp_path / "rotor.fmu")) as runner:
+        status = runner.run(4, 0.001, wind, ["Status.InRange"], {"Initial.Position": 1.0})
+    assert list(status[:, 0]) == [1, 1, 0, 1, 0]
 
 
 def test_the_wind_measured_at_the_hub(rotor, tmp_path):

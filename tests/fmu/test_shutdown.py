@@ -58,6 +58,11 @@ def test_the_rotor_comes_to_rest(shutdown):
     assert shutdown["Rotor.Speed"].loc[40.0:].abs().max() < 0.025
 
 
+def test_feather_and_standstill_are_in_range(shutdown):
+    """Later, the platform drifts out of the range of the linear mooring force."""
+    assert shutdown["Status.InRange"].loc[:45.0].all()
+
+
 def test_the_weight_bends_the_feathered_blade_flapwise(shutdown):
     """The rigid blade lacks the wind across the tilted disk, which adds up to 0.5 MN m."""
     means = shutdown.loc[40.0:, ["Blade.RootMomentFlap", "Blade.RootMomentEdge"]].mean()

@@ -63,7 +63,7 @@ _CHANNELS = {
     "sea_elevation": ("Sea.Elevation", "elevation of the internal sea at the origin"),
     "in_range": (
         "Status.InRange",
-        "1: wind and motions lie in the range that the model was made for; 0: they do not",
+        "1: wind, rotor and motions lie in the range that the model was made for; 0: they do not",
     ),
 }
 _AXES = {
@@ -91,7 +91,7 @@ _INPUTS = {
     "command_mode": ("Generator.CommandMode", "0: controller, 1: torque command, 2: power command"),
     "torque_command": ("Generator.TorqueCommand", "torque on the generator's shaft in mode 1"),
     "power_command": ("Generator.PowerCommand", "electrical power in mode 2"),
-    "wind": ("Wind.Speed", "wind speed of the whole rotor, at hub height"),
+    "wind": ("Wind.Speed", "wind speed of the whole rotor, at hub height; always 0: unconnected"),
     "wind_lateral": (
         "Wind.LateralSpeed",
         "lateral wind speed of the whole rotor and the tower, deviation from the mean",

@@ -10,6 +10,7 @@ import numpy as np
 
 from fowtio.errors import FormatError, ModelError
 from fowtio.export.fmu.simulation.discon import BladedController
+from fowtio.export.fmu.simulation.input_table import read_input_table, table_inputs
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.series.read import read_timeseries
@@ -26,6 +27,8 @@ WAVE = "Wave1Elev"
 ROTOR = ("RtAeroMxh", "RotSpeed", "BldPitch1")
 HUB_WINDS = ("Wind1VelX", "WindHubVelX")
 GRADIENTS = "Wind.GradientIntensity"  # records of OpenFAST do not tell the gradients themselves
+TURBULENCE = "Wind.TurbulenceIntensity"
+SMOOTH = 0.03  # see `_is_coherent`; IEC's turbulence has more than 0.1
 DURATION, STEP, DISCARD = 600.0, 0.1, 2000.0  # s, by default
 MAX_STEPS = 1e7  # about 2 GB of outputs
 AT_REST = 1e-3  # of the largest of the same unit: a channel that moves less is not compared
@@ -98,6 +101,7 @@ def simulate_fmu(
     duration: float | None = None,
     step: float | None = None,
     elevation: str | Path | None = None,
+    inputs: str | Path | None = None,
     controller: str | Path | None = None,
     library: str | Path | None = None,
     start: Mapping[str, float] | None = None,
@@ -116,6 +120,9 @@ def simulate_fmu(
         [s].
     elevation : str or Path, optional
         Time series of OpenFAST whose wave elevation (Wave1Elev) and wind drive the FMU.
+    inputs : str or Path, optional
+        Table with the time and any inputs of the FMU, such as "Rotor.BladePitch (deg)". They take
+        precedence over record and controller. Without a record, its end is the default duration.
     controller : str or Path, optional
         Input file of ROSCO (DISCON.IN), which then sets blade pitch and generator torque.
     library : str or Path, optional
@@ -147,6 +154,9 @@ def simulate_fmu(
         if value is not None and not (0 < value < np.inf or (value == 0 and name == "discard")):
             raise ModelError(f"the {name} is {value:g} s; expected a positive number")
     record = None if elevation is None else read_timeseries(elevation)
+    table = None if inputs is None else read_input_table(inputs)
+    if duration is None and record is None and table is not None:
+        duration = float(table.time[-1])
     libraries = []
 
     def announce(loaded: NativeLibrary) -> None:
@@ -156,6 +166,13 @@ def simulate_fmu(
     with Runner(path) as runner:
         step, steps = _steps(runner, record, duration, step)
         drive = _Drive() if record is None else _drive(runner, record, step, steps)
+        if table is not None:
+            drive = drive.overridden(table_inputs(runner, table, np.arange(steps + 1) * step))
+        if TURBULENCE in runner.variables and drive.inputs.keys() & {
+            "Wind.Speed",
+            "Wind.PointSpeed",
+        }:
+            drive.start[TURBULENCE] = 0.0  # also while the given wind equals its start value
         names = outputs or [n for n in runner.names("output") if runner.varies(n)]
         control = None
         if controller is not None:
@@ -213,6 +230,11 @@ class _Drive:
     start: dict[str, float] = field(default_factory=dict)
     driven_by: dict[str, str] = field(default_factory=dict)
 
+    def overridden(self, inputs: dict[str, np.ndarray]) -> _Drive:
+        """Return the drive with further inputs, which replace those of the record."""
+        channels = {name: text for name, text in self.driven_by.items() if name not in inputs}
+        return replace(self, inputs=self.inputs | inputs, driven_by=channels)
+
 
 def _drive(runner: Runner, record: TimeSeries, step: float, steps: int) -> _Drive:
     """Waves and wind of a record, on the steps of the FMU."""
@@ -222,8 +244,14 @@ def _drive(runner: Runner, record: TimeSeries, step: float, steps: int) -> _Driv
     seas = {"Sea.Hs": 4 * float(waves.std()), "Swell.Hs": 0.0}  # drag follows them
     known = {n: min(v, runner.largest(n)) for n, v in seas.items() if n in runner.variables}
     drive.start.update(known)
-    wind = _wind(record, runner.notes) if "Wind.Speed" in runner.variables else None
-    if wind is not None:
+    if "Wind.Speed" not in runner.variables:
+        return drive
+    hub_wind = _hub_wind(record)
+    if hub_wind is not None and _is_coherent(record.time, record.channel(hub_wind)):
+        time = np.arange(steps + 1) * step
+        drive.inputs["Wind.Speed"] = np.interp(time, *reference_series(record, hub_wind))
+        drive.driven_by["Wind.Speed"] = f"{hub_wind} (coherent)"
+    elif (wind := _wind(record, runner.notes)) is not None:
         drive.driven_by["Wind.Speed"], speed = wind
         drive.inputs["Wind.Speed"] = _resampled(record, speed, step, steps)
         if GRADIENTS in runner.variables:
@@ -303,6 +331,17 @@ def _wind(record: TimeSeries, notes: dict) -> tuple[str, np.ndarray] | None:
     gain[0] = 1.0
     wind = fourier.filtered(record.channel(name)[:count], gain)
     return name, np.append(wind, wind[0])
+
+
+def _is_coherent(time: np.ndarray, wind: np.ndarray) -> bool:
+    """Whether a wind at one point is a gust, step or ramp, which the whole rotor meets.
+
+    Turbulence is rough all the time. A deterministic wind is smooth at least a quarter of the time:
+    its second differences over a second are then small against its standard deviation.
+    """
+    stride = max(1, round(1.0 / float(np.median(np.diff(time)))))
+    roughness = np.abs(np.diff(wind[::stride], 2))
+    return not len(roughness) or bool(np.quantile(roughness, 0.25) <= SMOOTH * wind.std())
 
 
 def _hub_wind(record: TimeSeries) -> str | None:

@@ -1,0 +1,56 @@
+"""The inputs of an FMU from a table over time."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import FormatError
+from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.formats.series.columns import read_columns
+from fowtio.formats.series.table import table_series
+from fowtio.formats.timeseries import TimeSeries
+from fowtio.formats.units import channel_unit
+from fowtio.progress import log
+
+
+def read_input_table(path: str | Path) -> TimeSeries:
+    """Read delimited text or a workbook. Unlike those of a record, its rows may be far apart."""
+    table = table_series(read_columns(path))
+    for note in table.notes:
+        log.warning(f"{path}: {note}")
+    return table
+
+
+def table_inputs(runner: Runner, table: TimeSeries, time: np.ndarray) -> dict[str, np.ndarray]:
+    """Return the columns in SI units at times (t,) [s]: linear between the rows, constant beyond.
+
+    Raises
+    ------
+    FormatError
+        A column is no input of the FMU, or has the unit of another quantity.
+    """
+    offered = runner.names("input")
+    inputs = {}
+    for name in table.names:
+        if name not in offered:
+            hint = f"Its inputs are: {', '.join(offered) or 'none'}"
+            raise FormatError(table.source, None, f"an input of {runner.path.name}", name, hint)
+        ahead = runner.constant("Wave.TimeShift") if name.startswith("Wave.Elevation") else 0.0
+        values = table.channel(name) * _factor_to_si(
+            table, name, runner.variables[name].unit or "1"
+        )
+        inputs[name] = np.interp(time + ahead, table.time, values)
+    return inputs
+
+
+def _factor_to_si(table: TimeSeries, name: str, si_unit: str) -> float:
+    unit = table.unit(name)
+    if unit in ("", "-", si_unit):
+        return 1.0
+    given, needed = channel_unit(unit), channel_unit(si_unit)
+    if given is None or needed is None or given[0] != needed[0]:
+        expected = f"{name} in {si_unit} or another unit of that quantity"
+        raise FormatError(table.source, expected=expected, found=unit)
+    return given[1]
