@@ -56,6 +56,7 @@ nav:
       - Installation: tutorials/installation.md
       - Your deck to RAOs in five minutes: tutorials/first_deck.md
       - From .lin, MAP and WAMIT or AQWA files: tutorials/without_a_deck.md
+      - Couple the FMU to ROSCO and MoorDyn: tutorials/rosco_and_moordyn.md
       - A spar from a drawing: tutorials/spar_from_a_drawing.md
       - From a deck to a design verdict: tutorials/client_report.md
       - Notebooks:

@@ -23,6 +23,7 @@ from typer.main import get_command
 import fowtio
 import fowtio.forces
 from fowtio.cli import app
+from fowtio.export.fmu.simulation.discon import installed_rosco
 from fowtio.formats.openfast.output import read_output
 from model.environment.metocean.joint_distribution import sample
 from validation import demo
@@ -30,6 +31,7 @@ from validation import demo
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = {path.stem: path for path in [*sorted((ROOT / "docs").rglob("*.md")), ROOT / "README.md"]}
 TUTORIALS = ("first_deck", "spar_from_a_drawing", "client_report", "without_a_deck")
+COUPLING = "rosco_and_moordyn"
 LONG_PAGES = ("couple", "optimisation", "state_space")
 # Regular expressions for commands. All other commands of the pages run in continuous integration.
 NOT_RUN = (
@@ -129,7 +131,11 @@ def test_the_index_links_to_every_page():
 
 
 def test_every_tutorial_and_guide_shows_its_result():
-    for name in {*TUTORIALS, *(path.stem for path in (ROOT / "docs/how-to").glob("*.md"))}:
+    for name in {
+        COUPLING,
+        *TUTORIALS,
+        *(path.stem for path in (ROOT / "docs/how-to").glob("*.md")),
+    }:
         assert f"](../figures/guides/{name}.png)" in PAGES[name].read_text(encoding="utf-8")
 
 
@@ -153,15 +159,31 @@ def _write(path: Path, text: str) -> None:
     [
         pytest.param(name, marks=pytest.mark.extended if name in LONG_PAGES else ())
         for name, path in PAGES.items()
-        if "```python" in path.read_text("utf-8") and name not in ("README", *TUTORIALS)
+        if "```python" in path.read_text("utf-8") and name not in ("README", COUPLING, *TUTORIALS)
     ],
 )
 @pytest.mark.extended
 def test_python_examples_run(name, examples):
+    _run_python(name)
+
+
+@pytest.mark.extended
+@pytest.mark.skipif(installed_rosco() is None, reason="ROSCO is not installed")
+def test_rosco_and_moordyn_agree_with_the_self_contained_fmu(examples):
+    """10 % is the target for standard deviations against another code."""
+    variables = _run_python(COUPLING)
+    assert (variables["difference"].abs() < 0.1).all()
+    means = [list(variables[name].mean()) for name in ("coupled", "whole")]
+    assert means[0] == pytest.approx(means[1], rel=0.1)
+
+
+def _run_python(name: str) -> dict:
+    """Run the Python blocks of a page, and return their variables."""
     names: dict = {"fowtio": fowtio}
     for kind, _, text in BLOCK.findall(PAGES[name].read_text(encoding="utf-8")):
         if kind == "python":
             exec(text, names)
+    return names
 
 
 @pytest.mark.parametrize("name", sorted(set(PAGES) - set(TUTORIALS)))

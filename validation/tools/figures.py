@@ -95,7 +95,7 @@ OF_COMMANDS = {
     "calibrate": (["calibrate my_study/oc4.fowt"], "validation_decays.png"),
 }
 # Pages whose examples save PAGE.png
-OF_PYTHON = ("state_space", "simulate", "sweep", "extending", "couple")
+OF_PYTHON = ("state_space", "simulate", "sweep", "extending", "couple", "rosco_and_moordyn")
 
 
 def draw(page: str) -> None:
