@@ -43,8 +43,11 @@ def averaging_filter(wind: WindState, rotor: RotorSensitivity | ParkedSensitivit
         return weight * np.log(np.abs(filter_response(slow, _OMEGA)) / gain)
 
     # The optimiser starts from multiples of the time in which the wind passes one rotor radius.
-    start = np.log(rotor.radius[-1] / wind.mean_speed * np.array([20.0, 15.0, 1.0]))
-    return np.exp(scipy.optimize.least_squares(error, start).x)
+    passage = rotor.radius[-1] / wind.mean_speed
+    start = np.log(passage * np.array([20.0, 15.0, 1.0]))
+    # In light wind the best T3 tends to zero, which no explicit time step can integrate.
+    shortest = np.log(0.1 * passage)
+    return np.exp(scipy.optimize.least_squares(error, start, bounds=(shortest, np.inf)).x)
 
 
 def filter_response(slow: NDArray, omega: ArrayLike) -> NDArray:
