@@ -54,6 +54,10 @@ def fmu(
         list[float] | None,
         option("heading of the waves of Wave.Elevation, Wave.Elevation2, ... [deg]; repeatable"),
     ] = None,
+    lead_time: Annotated[
+        float | None,
+        option("time by which Wave.Elevation is known ahead [s], 0 or more; default: 20 to 60"),
+    ] = None,
     wind_speed: Annotated[
         list[float] | None,
         option("further operating point [m/s]; repeatable; default: those of the study"),
@@ -85,6 +89,7 @@ def fmu(
     options = parse_options(fmi, inputs, interface, point or [], heading or [])
     options |= {"case": case, "controller": controller, "moorings": moorings}
     options["wind_speeds"] = wind_speed
+    options["lead_time"] = lead_time
     exported = export_study(study, out, order=order, platform=platform, **options)
     return export_document(exported, check_fmu(exported) if check else [])
 

@@ -24,7 +24,6 @@ from scipy.linalg import cho_factor, cho_solve
 from model.conventions import PLATFORM_DOFS, freeze
 from model.dynamics.dofs import reindex
 from model.dynamics.excitation import calm
-from model.frequencies import integration_weights
 from model.hydro.coefficients import HydroCoefficients, excitation_at
 from model.interpolation import interpolate
 from model.loads.channels import LinearOutputs, channel_elevation
@@ -80,8 +79,6 @@ _OUTSIDE_WEIGHT = 3.0
 _ABOVE_WEIGHT = 30.0  # the same where the force has faded: an error there excites elastic modes
 _HIGHEST = 1.8  # times the end of the band, up to which the force is held at zero
 _FADE = 0.12  # relative width of the range above the band in which the force fades to zero
-_LIVE_FLOOR = 1e-3  # s, of the waves' energy at every frequency
-_LIVE_BAND, _LIVE_POLES, _LIVE_DAMPING = (0.1, 3.0), 16, 0.25  # rad/s; of the live estimate
 _LEVER = 30.0  # m, to compare forces with moments
 _ROUNDING = 1e-4  # of the largest term of an equation, some of which are in single precision
 
@@ -100,8 +97,9 @@ class ExcitationFit:
     error : (6 + e,) array
         Largest error over the frequencies of the data relative to the largest value of each force,
         zero where there is no force.
-    worst : float
+    worst : float or None
         Largest error of any response in the band: 0.02 stands for 2 % or 2 degrees.
+        None for a fit that minimises the mean error.
     """
 
     a: NDArray
@@ -109,14 +107,14 @@ class ExcitationFit:
     c: NDArray
     shift: float
     error: NDArray
-    worst: float
+    worst: float | None = None
     others: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         freeze(self, a=("r", "r"), b=("r",), c=("l", "r"), error=("l",))
 
 
-_NO_FORCE = ExcitationFit(
+NO_FORCE = ExcitationFit(
     a=np.zeros((0, 0)), b=np.zeros(0), c=np.zeros((6, 0)), shift=0.0, error=np.zeros(6), worst=0.0
 )
 
@@ -261,10 +259,10 @@ def fit_wave_force(
     effect = effect.max(axis=(0, 1), initial=0.0)
     # A load with little effect on the responses needs little relative accuracy.
     importance = np.minimum(effect, 1.0) * (effect > _TARGET / 5)
-    importance[:6][_live(force[inside, :6], scale)] = 1.0
+    importance[:6][acting_forces(force[inside, :6], scale)] = 1.0
     live = np.flatnonzero(importance)
     if not len(live):
-        return _NO_FORCE
+        return NO_FORCE
     faded = omega > (1 + _FADE) * high
     by_frequency = np.select([inside, faded], [_FORCE_WEIGHT, _ABOVE_WEIGHT], _OUTSIDE_WEIGHT)
     force_weight = by_frequency[:, None] * importance[live] / peak[live]
@@ -294,60 +292,7 @@ def fading(omega: NDArray, high: float) -> NDArray:
     return np.cos(np.pi / 2 * np.clip((omega / high - 1) / _FADE, 0, 1)) ** 2
 
 
-def fit_live_force(
-    waves: WaveForce, column: int, omega: NDArray, spectrum: NDArray, compliance: NDArray
-) -> ExcitationFit:
-    """Return the state space that estimates the wave force from the elevation until now.
-
-    The part of the force that comes before the crest is lost. In waves of a given spectrum the past
-    tells some of it: the coefficients are those of the minimum error of the platform's motions
-    there.
-
-    Parameters
-    ----------
-    column : int
-        Index of the heading.
-    omega : (n,) array
-        Ascending [rad/s].
-    spectrum : (n,) array
-        Of the waves.
-    compliance : (n, 6, 6) array
-        Motions per force.
-
-    Returns
-    -------
-    ExcitationFit
-        Its errors are those of the motions: standard deviations relative to the motions' own.
-    """
-    force = waves.at(omega, column)
-    factor = froude_factor(waves.hydro)
-    live = np.flatnonzero(_live(force, factor))
-    if not len(live):
-        return _NO_FORCE
-    frequency = factor * np.geomspace(*_LIVE_BAND, _LIVE_POLES)
-    poles = frequency * (-_LIVE_DAMPING + 1j * np.sqrt(1 - _LIVE_DAMPING**2))
-    basis = partial_fractions(1j * omega, poles)
-    energy = spectrum * integration_weights(omega)
-    motion = np.einsum("nij,nj->ni", compliance, force)
-    size = np.sqrt(energy @ np.abs(motion) ** 2)
-    rows = compliance[:, live][..., live] / np.maximum(size[live, None], 1e-300)
-    # a little weight everywhere, so that slow waves do not move a moored platform far
-    weight = np.sqrt(energy + _LIVE_FLOOR / factor * energy.sum() * integration_weights(omega))
-    tall = weight[:, None, None, None] * rows[..., None] * basis[:, None, None]
-    matrix = tall.reshape(len(omega) * len(live), -1)
-    target = (weight[:, None] * motion[:, live] / np.maximum(size[live], 1e-300)).ravel()
-    matrix, target = (np.concatenate([x.real, x.imag]) for x in (matrix, target))
-    scale = np.maximum(np.linalg.norm(matrix, axis=0), 1e-300)
-    found = np.linalg.lstsq(matrix / scale, target, rcond=1e-6)[0] / scale
-    a, b = realisation(poles)
-    c, error = np.zeros((6, len(a))), np.zeros(6)
-    c[live] = found.reshape(len(live), -1)
-    left = np.einsum("nij,nj->ni", compliance, basis @ c.T - force)
-    error[live] = np.sqrt(energy @ np.abs(left[:, live]) ** 2) / np.maximum(size[live], 1e-300)
-    return ExcitationFit(a=a, b=b, c=c, shift=0.0, error=error, worst=float(error.max(initial=0)))
-
-
-def _live(force: NDArray, scale: float) -> NDArray:
+def acting_forces(force: NDArray, scale: float) -> NDArray:
     """Return which forces and moments of (n, 6) are not rounding, at a `froude_factor`."""
     peak = np.abs(force).max(axis=0) / np.repeat([1.0, _LEVER / scale**2], 3)
     return peak > _ROUNDING * peak.max()

@@ -21,6 +21,7 @@ from model.state_space.equations import (
     motion_signals,
 )
 from model.state_space.excitation import LONG_SHIFT, ExcitationFit, WaveForce, fit_wave_force
+from model.state_space.lead_time import fit_with_lead
 from model.state_space.radiation.fit import RadiationFit, fit_radiation
 from model.state_space.remainder import (
     RemainderFitter,
@@ -190,6 +191,7 @@ def reduce_equations(
     elevations: bool = True,
     fit_rotor: bool = False,
     long_shift: bool = False,
+    lead_time: float | None = None,
     jointly: bool = True,
     like: Reduction | None = None,
 ) -> Reduction:
@@ -209,6 +211,9 @@ def reduce_equations(
         For a rotor that is known only by its frequency response.
     long_shift : bool
         Fit the wave loads with `LONG_SHIFT`, which needs more states.
+    lead_time : float, optional
+        Time shift of the elevations [s], whatever error it leaves; it needs `jointly` to be False.
+        By default the shift is as long as the data require.
     jointly : bool
         Fit all wave loads together by their effect on the RAOs, with what the other fits miss. The
         effort grows with the cube of their number. False does so only for those on the platform,
@@ -234,11 +239,18 @@ def reduce_equations(
         fitted = replace(fitted, remainder=with_exact_tensions(equations, remainder))
     omega, targets = fitting_frequencies(equations, data, natural, WAVE_STEP), {}
     fitted, shared = replace(fitted, radiation=radiation), waves if jointly else waves.on_platform()
-    for name, column in columns.items() if elevations else ():
-        force = reindex(given.at(omega, column), given.names, shared.names)
-        targets[name] = force_targets(equations, fitted, omega, force, shared.names, data)
-    shift = LONG_SHIFT / froude_factor(waves.hydro) if long_shift else 0.0
-    excitation = _wave_fits(shared, columns, targets, shift, robust=not jointly)
+    inputs = columns if elevations else {}
+    if lead_time is None:
+        for name, column in inputs.items():
+            force = reindex(given.at(omega, column), given.names, shared.names)
+            targets[name] = force_targets(equations, fitted, omega, force, shared.names, data)
+        shift = LONG_SHIFT / froude_factor(waves.hydro) if long_shift else 0.0
+        excitation = _wave_fits(shared, columns, targets, shift, robust=not jointly)
+    else:
+        excitation = {
+            name: fit_with_lead(fitted, waves, column, omega, sea, lead_time)
+            for name, column in inputs.items()
+        }
     fitted = replace(fitted, remainder=remainder)
     for name, fit in () if jointly else excitation.items():
         raos = equations.responses(given.omega)[1] @ given.loads(

@@ -9,14 +9,23 @@ import pytest
 from fmu_samples import make
 from scipy.optimize import least_squares
 
+import fowtio
 from fowtio.errors import ModelError
 from fowtio.export.fmu.accuracy import accuracy_alerts, channel_errors
 from fowtio.export.fmu.archive import write_fmu
-from fowtio.export.fmu.check import MAGNITUDE, PHASE, check_file, check_fmu, compare_responses
+from fowtio.export.fmu.check import (
+    MAGNITUDE,
+    PHASE,
+    check_file,
+    check_fmu,
+    check_inputs,
+    compare_responses,
+)
 from fowtio.export.fmu.export import export_fmu
 from fowtio.export.fmu.report import export_document
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.simulation.simulate import simulate_fmu
+from fowtio.report.terminal import to_text
 from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import platform_matrix
@@ -107,8 +116,6 @@ def test_other_studies(oc4_folder, tmp_path, study):
     """A spar, a tension-leg platform, a barge, a larger semisubmersible and a flexible rotor: every
     check is met, by both drives.
     """
-    import fowtio
-
     model = assemble_study(fowtio.load(oc4_folder.parent / f"{study}.fowt"))
     findings = check_fmu(
         export_fmu(model, tmp_path / "other.fmu", inputs=("wave_force", "elevation"))
@@ -463,31 +470,49 @@ def test_wind(oc4, tmp_path):
     assert 0 < gradients[:, 1].std() < gusty[:, 1].std()
 
 
-def test_live_waves(parked):
-    """Without waves ahead of time the motions are estimates, as good as their stated errors say."""
-    omega = 2 * np.pi * np.arange(40, 800) / 3600
-    sea = SeaState(kind="jonswap", significant_height=1.77, peak_period=10.0)
-    amplitude = np.sqrt(2 * wave_spectrum(sea, omega) * omega[0] / 40)
-    turns = np.exp(1j * np.random.default_rng(3).uniform(0, 2 * np.pi, len(omega)))
-    spectrum = np.zeros(18001, dtype=complex)
-    spectrum[40:800] = amplitude * turns
+@pytest.mark.parametrize(
+    ("lead_time", "std_error", "severity"),
+    [(0.0, 0.25, "warning"), (5.0, 0.03, "warning"), (10.0, 0.03, "info")],
+)
+def test_a_chosen_lead_time(oc4_folder, tmp_path, lead_time, std_error, severity):
+    """The internal sea, fed back through the input, gives its own responses and the stated errors.
 
-    def series(lead):
-        ahead = np.exp(2j * np.pi * np.arange(18001) / 3600 * lead)
-        wave = np.fft.irfft(spectrum * ahead, 36000) * 18000
-        return np.append(np.tile(wave, 2), wave[0])
+    The limit of σ is that of any FMU; without a lead time, up to a quarter of the load is lost.
+    """
+    model = fowtio.build(oc4_folder / "input" / "oc4.fst")
+    exported = export_fmu(model, tmp_path, inputs=["sea", "elevation"], lead_time=lead_time)
+    assert [a.severity for a in exported.alerts if a.code == "fmu_lead_time"] == [severity]
+    assert export_document(exported).passed
+    outputs = {"PtfmPitch": "Platform.Pitch", "TwrBsMyt": "Tower.BaseMomentFA"}
+    steps, settled, ahead = 42000, 6000, round(lead_time / 0.1)
+    with Runner(exported.files["2.0"]) as runner:
+        assert runner.names("input") == ["Wave.Elevation"]
+        assert float(runner.variables["Wave.TimeShift"].start) == lead_time
+        internal = runner.run(steps + ahead, 0.1, {}, ["Sea.Elevation", *outputs.values()])
+        waves = {"Wave.Elevation": internal[ahead:, 0]}
+        driven = runner.run(steps, 0.1, waves, list(outputs.values()))[settled:]
+    exact = internal[settled : steps + 1, 1:]
+    assert driven.std(axis=0) == pytest.approx(exact.std(axis=0), rel=std_error)
+    stated = {error.channel: error.error for error in exported.lead_errors}
+    measured = (driven - exact).std(axis=0) / exact.std(axis=0)
+    # The internal sea itself may be off by 3 %.
+    assert measured == pytest.approx([stated[channel] for channel in outputs], abs=0.03)
 
-    with Runner(parked.files["2.0"]) as runner:
-        shift = runner.constant("Wave.TimeShift")
-        live, exact = (
-            runner.run(72000, 0.1, {f"Wave.{name}": series(lead)}, MOTIONS)[36000:]
-            for name, lead in (("LiveElevation", 0.0), ("Elevation", shift))
-        )
-    errors = parked.linearised.reduction.excitation["live_elevation"].error
-    for k in (0, 2, 4):
-        assert 0.1 < errors[k] < 0.4
-        difference = (live - exact)[:, k].std() / exact[:, k].std()
-        assert difference == pytest.approx(errors[k], rel=0.25)  # one record of an hour
+
+def test_the_check_finds_exchanged_inputs(parked, tmp_path):
+    assert check_inputs(parked, parked.files["3.0"]).passed
+    *others, lateral, vertical = parked.description.input_column
+    exchanged = replace(parked.description, input_column=(*others, vertical, lateral))
+    finding = check_inputs(parked, write_fmu(exchanged, tmp_path / "wrong.fmu"))
+    assert not finding.passed
+    named = [v.name for v in exchanged.of_kind("input") if v.name in finding.text]
+    assert named == ["Point.gangway.ForceY", "Point.gangway.ForceZ"]
+
+
+def test_the_summary_names_the_inputs_and_platforms(parked):
+    text = " ".join(to_text(export_document(replace(parked, platforms=("linux64",)))).split())
+    assert "Point.crane.ForceX ... ForceZ" in text
+    assert "--platform linux64,win64" in text
 
 
 def test_beside_openfast(parked, oc4_folder):

@@ -88,7 +88,7 @@ def test_the_internal_sea_has_the_spectrum_of_the_load_case(oc4, tmp_path):
     below = np.exp(-1.25 * (2 * np.pi / 10.0 / np.array([0.45, 1.2])) ** 4)  # parts of the variance
     assert elevation.var() == pytest.approx((7 / 4) ** 2 * np.diff(below)[0], rel=0.002)  # one line
     assert flags == [1, 1, 1, 0, 0, 0, 0]
-    assert [finding.passed for finding in check_fmu(exported)] == [True, True]
+    assert [finding.passed for finding in check_fmu(exported)] == [True, True, True]
 
 
 def test_fairlead_forces_from_outside_keep_their_levers(oc4, tmp_path):
@@ -133,6 +133,8 @@ def test_the_tension_table_shrinks_for_short_lines(oc4_loads, monkeypatch):
     [
         ({"case": "storm", "inputs": ["wind", "sea"]}, "'wind' cannot be given.*has no wind"),
         ({"inputs": ["rotor"]}, "'rotor' cannot be given.*no controlled rotor"),
+        ({"lead_time": -1.0}, "expected 0 to 90 s"),
+        ({"lead_time": 5.0, "inputs": ["sea"]}, "needs the input Wave.Elevation"),
         ({"inputs": []}, "nothing would act"),
         ({"case": "storm", "wind_speeds": [8.0]}, "need a load case in operation"),
         ({"wind_speeds": [-1.0]}, "expected positive"),

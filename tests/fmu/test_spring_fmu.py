@@ -13,6 +13,7 @@ from fmpy.validation import validate_fmu
 from fmu_samples import MASS, OMEGA, ZETA, make, oscillator
 
 from fowtio.export.fmu.export import write_fmu
+from fowtio.export.fmu.runtime.binary import runtime_binary, this_platform
 
 DAMPED = OMEGA * np.sqrt(1 - ZETA**2)
 VERSIONS = ("2.0", "3.0")
@@ -311,3 +312,12 @@ def _get(fmu, reference):
 def _advance(fmu, t, h, count):
     for k in range(count):
         fmu.doStep(t + k * h, h)
+
+
+def test_an_fmu_for_another_platform_has_the_reference_result(tmp_path, monkeypatch):
+    binary = runtime_binary(this_platform(), "2.0")  # spares the test a cross-compiler
+    monkeypatch.setattr("fowtio.export.fmu.archive.runtime_binary", lambda *_: binary)
+    other = "linux64" if this_platform() == "win64" else "win64"
+    path = write_fmu(make(oscillator(), "Spring"), tmp_path / "other.fmu", platform=other)
+    assert zipfile.Path(path, "documentation/Spring_ref.csv").exists()
+    assert [folder.name for folder in zipfile.Path(path, "binaries/").iterdir()] == [other]

@@ -15,12 +15,12 @@ single-moment spectral method, Probabilistic Engineering Mechanics 6 (1991).
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert, severity_of
+from fowtio.alerts import INFO, WARNING, Alert, severity_of
 from fowtio.export.fmu.inside import (
     NOISE_TOP,
     emphasis,
@@ -36,16 +36,20 @@ from fowtio.export.fmu.tables import SEA_TOP
 from fowtio.export.state_space.check import UNDAMPED, beside_resonances, undamped_frequencies
 from fowtio.export.state_space.fit import SolvedCase, separation
 from fowtio.report.quantities import compared_channels
+from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex, unit_platform_forces
 from model.frequencies import integration_weights
 from model.interpolation import interpolate
+from model.loads.channels import MOTION_CHANNELS
 from model.loads.fatigue import wohler_exponents
 from model.state_space.excitation import fading
+from model.state_space.lead_time import broad_spectrum
 from model.state_space.ports import SENSED_BLEND, SENSED_ROWS, WAVE_FORCES, load_port
 from model.state_space.state_space import StateSpace, modal_form
 from model.turbine.control.response import ROTOR_SIGNALS
 
 TOLERANCE, FATIGUE_TOLERANCE = 0.03, 0.05  # those of σ and DEL against `fowtio run`
+LEAD_TOLERANCE = 0.1  # above this error, a chosen lead time gives a warning
 _LONGEST_WAVES = 2 / 30  # of the top of the band: periods of 2 to 30 s stand in for still water
 _LISTED = 4  # channels in the alert
 _NOT_COMPARED = {
@@ -97,6 +101,8 @@ def channel_errors(linearised: Linearised) -> list[ChannelError]:
     The nonlinear rotor is replaced by the frequency response that `analyse` has for it.
     """
     ways: list[str] = [way for way in ("sea", "elevation") if way in linearised.groups]
+    if linearised.lead_time is not None:
+        ways.remove("elevation")  # see `lead_errors`
     ways = ways or ["wave_force"]
     return [
         error for k in range(len(linearised.solved)) for error in _at_point(linearised, k, ways)
@@ -135,6 +141,81 @@ def accuracy_alerts(errors: list[ChannelError]) -> Iterator[Alert]:
             )
 
 
+def lead_errors(linearised: Linearised) -> list[ChannelError]:
+    """Return the errors of the responses to each elevation input, if its lead time was chosen.
+
+    They are those at the wind speed of the load case, in long-crested waves with its spectrum.
+    Turbulence is left out, because its share of σ would hide them.
+    """
+    if linearised.lead_time is None:
+        return []
+    solved, space = linearised.solved[linearised.own], linearised.linear[linearised.own]
+    equations, omega, channels = solved.equations, solved.result.omega, solved.channels
+    spectrum = solved.result.response.excitation.wave_spectrum.sum(axis=0)
+    if not spectrum.any():
+        spectrum = broad_spectrum(equations, omega)
+    damped = beside_resonances(omega, undamped_frequencies(space.a, omega[[0, -1]]))
+    weights = _variance_weights(omega, channels.names) * spectrum[:, None]
+
+    def size(raos: np.ndarray) -> np.ndarray:
+        return np.sqrt((weights * np.abs(raos) ** 2)[:, damped].sum(axis=1))
+
+    advance = np.exp(1j * omega * space.time_shift)[:, None, None]
+    per_input = advance * _closed_loop(space, solved)[:, : len(channels.names)]
+    per_load = equations.responses(omega)[1]
+    errors = []
+    for name, column in linearised.columns.items():
+        exact = (per_load @ linearised.exact_waves.loads(equations, omega, [column]))[..., 0]
+        fitted = per_input[..., space.inputs.index(name)]
+        exact_size, fitted_size, difference = size(exact), size(fitted), size(fitted - exact)
+        errors += [
+            ChannelError(
+                wind_speed=linearised.case.wind_speed,
+                waves=name,
+                channel=channels.names[c],
+                std=float(fitted_size[0, c] / exact_size[0, c] - 1),
+                error=float(difference[0, c] / exact_size[0, c]),
+                fatigue_error=float(difference[1, c] / exact_size[1, c]),
+            )
+            for c in compared_channels(channels.names, channels.units, exact_size[0])
+        ]
+    return errors
+
+
+def largest_errors(errors: Sequence[ChannelError]) -> str:
+    """Return in words the largest error of the platform motions, and that of the other channels."""
+    motions = {MOTION_CHANNELS[dof][0] for dof in PLATFORM_DOFS}
+    groups = {
+        "platform motions": [e for e in errors if e.channel in motions],
+        "loads and other outputs": [e for e in errors if e.channel not in motions],
+    }
+    worst = {kind: max(group, key=lambda e: e.error) for kind, group in groups.items() if group}
+    return " and ".join(
+        f"{100 * e.error:.1f} % of σ in the {kind} ({e.channel})" for kind, e in worst.items()
+    )
+
+
+def lead_alerts(errors: Sequence[ChannelError], lead_time: float) -> Iterator[Alert]:
+    """Yield the errors that a chosen lead time [s] leaves, as a warning if they are large."""
+    if not errors:
+        return
+    large = max(e.error for e in errors) > LEAD_TOLERANCE
+    yield Alert(
+        severity=WARNING if large else INFO,
+        code="fmu_lead_time",
+        message=f"With a lead time of {lead_time:g} s, the response to Wave.Elevation has errors "
+        f"of up to {largest_errors(errors)}. In seas other than that of the load case they can "
+        "be several times larger.",
+        remedy="Choose a longer --lead-time, or supply the wave forces." if large else "",
+    )
+
+
+def _variance_weights(omega: np.ndarray, names: Sequence[str]) -> np.ndarray:
+    """Return the weights (2, n, c) that integrate spectra: plainly, and for fatigue."""
+    power = np.outer([0.0, 2.0], 1 / wohler_exponents(names))[:, None]
+    return integration_weights(omega)[:, None] * omega[:, None] ** power
+
+
 def _causes(linearised: Linearised, k: int) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the spectral factors of the causes that the FMU has, the h wave headings first.
 
@@ -161,8 +242,7 @@ def _at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterator[Chann
     omega, channels, h = solved.result.omega, solved.channels, solved.channels.headings
     gain = _closed_loop(space, solved)[:, : len(channels.names)]
     every, sea, others = _causes(linearised, k)
-    power = np.outer([0.0, 2.0], 1 / wohler_exponents(channels.names))[:, None]
-    weights = integration_weights(omega)[:, None] * omega[:, None] ** power
+    weights = _variance_weights(omega, channels.names)
     damped = beside_resonances(omega, undamped_frequencies(space.a, omega[[0, -1]]))
 
     def size(amplitudes: np.ndarray, at: np.ndarray | slice = damped) -> np.ndarray:

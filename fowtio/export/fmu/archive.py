@@ -12,6 +12,7 @@ import jinja2
 
 import fowtio
 from fowtio.atomic import atomic_file, write_file
+from fowtio.errors import ModelError
 from fowtio.export.fmu.description import Description, FmuVariable
 from fowtio.export.fmu.names import UNITS
 from fowtio.export.fmu.reference import reference_files
@@ -21,8 +22,8 @@ from fowtio.export.fmu.runtime.binary import (
     runtime_binary,
     runtime_sources,
     target_platforms,
-    this_platform,
 )
+from fowtio.progress import log
 from fowtio.resources import template_folder
 
 LICENCE = "Apache-2.0 (code); the numbers belong to the study"
@@ -52,14 +53,23 @@ def write_fmu(
         target = PLATFORMS[name]
         member = f"binaries/{target.folder(version)}/{description.identifier}{target.suffix}"
         files[member] = runtime_binary(name, version)
-        if name == this_platform():
-            with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
-                library, data = (
-                    write_file(Path(scratch, n), files[n]) for n in (member, DATA_FILE)
-                )
-                files |= reference_files(description, version, library, data.parent)
+    files |= _reference_result(description, version, files[DATA_FILE])
     _pack(files, Path(path))
     return Path(path)
+
+
+def _reference_result(description: Description, version: str, data: bytes) -> dict[str, bytes]:
+    """Simulate the default experiment on this computer, whichever binaries the archive gets."""
+    try:
+        (host,) = target_platforms("host")
+        binary = runtime_binary(host, version)
+    except ModelError as error:
+        log.warning(f"The FMU gets no reference result: {error}")
+        return {}
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
+        library = write_file(Path(scratch, f"runtime{PLATFORMS[host].suffix}"), binary)
+        resources = write_file(Path(scratch, DATA_FILE), data).parent
+        return reference_files(description, version, library, resources)
 
 
 def _pack(files: Mapping[str, bytes], path: Path) -> None:

@@ -12,6 +12,7 @@ import numpy as np
 from fowtio.analysis.analyse import analyse
 from fowtio.export.fmu.accuracy import FATIGUE_TOLERANCE, TOLERANCE
 from fowtio.export.fmu.export import Exported
+from fowtio.export.fmu.input_check import INPUT_TOLERANCE, input_responses
 from fowtio.export.fmu.names import input_name
 from fowtio.export.fmu.omissions import fits_internal_sea
 from fowtio.export.fmu.simulation.runner import Runner, need_fmpy
@@ -135,13 +136,15 @@ def check_file(path: str | Path) -> list[Finding]:
 
 
 def _simulations(exported: Exported, path: Path) -> Iterator[Finding]:
-    """Compare the RAOs of an FMU without a nonlinear rotor, and the load case of any FMU."""
+    """Compare the RAOs of an FMU without a nonlinear rotor, and inputs and load case of any FMU."""
     linearised, groups = exported.linearised, exported.linearised.groups
     if linearised.inside.rotor is None:
         drives = ["wave_force"] if "wave_force" in groups else []
         for drive in (*drives, *(linearised.columns if "elevation" in groups else ())):
             name = f"{path.name}: responses to {drive.replace('_', ' ')}"
             yield _evaluated(name, compare_responses(exported, path, drive))
+    if exported.description.of_kind("input"):
+        yield check_inputs(exported, path)
     name = f"{path.name}: load case"
     if reason := _not_simulated(exported):
         yield Finding(name=name, passed=None, text=f"it is not simulated, because {reason}")
@@ -150,6 +153,17 @@ def _simulations(exported: Exported, path: Path) -> Iterator[Finding]:
             # Rare events make the scatter of few hours an uncertain measure of their error.
             found = simulate_load_case(exported, path, MORE_SEEDS)
         yield _judged(name, found, _resonant_channels(exported))
+
+
+def check_inputs(exported: Exported, path: Path) -> Finding:
+    """Drive every input of the binary; name those whose response is wrong, or else the worst."""
+    with Runner(path) as runner:
+        responses = input_responses(exported, runner, _linear_channels(exported), _STEADY)
+    ranked = sorted(responses, key=lambda response: -response.error)
+    failed = [response for response in ranked if not response.error <= INPUT_TOLERANCE]
+    errors = (f"{100 * r.error:.1f} % from {r.input} to {r.output}" for r in failed or ranked[:1])
+    text = f"largest error {', '.join(errors)}; the limit is {100 * INPUT_TOLERANCE:g} %"
+    return Finding(name=f"{path.name}: response to each input", passed=not failed, text=text)
 
 
 def _judged(name: str, found: Sequence[SimulatedStatistic], left_out: Sequence[str]) -> Finding:

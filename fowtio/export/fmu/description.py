@@ -362,7 +362,7 @@ def _inputs(space: StateSpace, outside: Sequence[str]) -> list[FmuVariable]:
 
 
 def _constants(space: StateSpace) -> list[FmuVariable]:
-    if not space.time_shift:
+    if "elevation" not in space.inputs:
         return []
     text = "delay of the response to Wave.Elevation; advance the elevation by this time"
     return [

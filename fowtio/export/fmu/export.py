@@ -15,7 +15,13 @@ from fowtio.analysis.load_case_points import OperatingPoints, as_assembly
 from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, inside
 from fowtio.errors import ModelError
-from fowtio.export.fmu.accuracy import ChannelError, accuracy_alerts, channel_errors
+from fowtio.export.fmu.accuracy import (
+    ChannelError,
+    accuracy_alerts,
+    channel_errors,
+    lead_alerts,
+    lead_errors,
+)
 from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.description import GROUPS, Description, describe
 from fowtio.export.fmu.inside import longest_part, nominal_wind
@@ -52,6 +58,10 @@ class Exported:
         The model behind.
     errors : tuple of ChannelError
         Of every channel at every wind speed, against `analyse`.
+    lead_errors : tuple of ChannelError
+        Of the responses to the elevation inputs, if their lead time was chosen.
+    platforms : tuple of str
+        For which the files contain a binary.
     alerts : tuple of Alert
         Warnings about the model in the exported load case, and what the FMU omits.
     """
@@ -60,6 +70,8 @@ class Exported:
     description: Description
     linearised: Linearised
     errors: tuple[ChannelError, ...] = ()
+    lead_errors: tuple[ChannelError, ...] = ()
+    platforms: tuple[str, ...] = ()
     alerts: tuple[Alert, ...] = ()
 
     __repr__ = brief_repr
@@ -76,6 +88,7 @@ def export_fmu(
     controller: str = "deck",
     points: Mapping[str, Sequence[float]] | None = None,
     headings: Sequence[float] = (),
+    lead_time: float | None = None,
     wind_speeds: Sequence[float] | None = None,
     moorings: bool = True,
     model_exchange: bool = True,
@@ -108,6 +121,9 @@ def export_fmu(
     headings : sequence of float
         Of the waves that elevations from outside belong to [rad], by default that of the load case.
         The inputs are Wave.Elevation, Wave.Elevation2, ...
+    lead_time : float, optional
+        Time by which these elevations are known in advance [s], 0 or more. By default it is as long
+        as full accuracy requires, 20 to 60 s.
     wind_speeds : sequence of float, optional
         Of the operating points beside that of the load case [m/s], by default those of the study.
     moorings : bool
@@ -145,14 +161,17 @@ def export_fmu(
         controller=controller == "deck",
         points=points,
         headings=headings,
+        lead_time=lead_time,
         wind_speeds=wind_speeds,
         moorings=moorings,
         order=order,
     )
     log.info("comparing with the frequency-domain model")
     result, errors = linearised.result, channel_errors(linearised)
+    errors_of_lead = lead_errors(linearised)
     omitted = [
         *accuracy_alerts(errors),
+        *lead_alerts(errors_of_lead, linearised.reduction.time_advance),
         *stability_alerts(*(space.a for space in linearised.linear)),
         *omission_alerts(assembly.model, result, linearised.groups),
     ]
@@ -172,6 +191,8 @@ def export_fmu(
         description=description,
         linearised=linearised,
         errors=tuple(errors),
+        lead_errors=tuple(errors_of_lead),
+        platforms=target_platforms(platform),
         alerts=alerts,
     )
 
@@ -290,7 +311,6 @@ def _notes(model: Model, linearised: Linearised) -> dict:
     """What the FMU says of its origin and of the errors of its fits."""
     case, radiation = linearised.case, linearised.reduction.radiation
     excitation = linearised.reduction.excitation.get("elevation")
-    live = linearised.reduction.excitation.get("live_elevation")
     names = linearised.point.outputs.names
     hub = linearised.point.hub_displacement(linearised.point.structure, names).round(9)
     return {
@@ -306,7 +326,6 @@ def _notes(model: Model, linearised: Linearised) -> dict:
         if excitation is None
         else float(excitation.error[:6].max()),
         "excitation_shift_s": None if excitation is None else excitation.shift,
-        "live_motion_error": None if live is None else [round(float(e), 3) for e in live.error],
         "reduction_bound": linearised.reduction_bound,
         "wave_heading_rad": linearised.headings,
         "hub_height_m": model.structure.hub_height,
@@ -320,8 +339,6 @@ def _group(column: str) -> str:
     """Group that an input of the state space belongs to; none for signals of the rotor."""
     if column in ("blade_pitch", "generator_torque"):
         return "rotor"
-    if column == "live_elevation":
-        return "elevation"
     if column in WINDS:
         return "wind"
     known = ("elevation", "wave_force", "platform_force", "tower_force", "point")

@@ -16,7 +16,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
 from fowtio.export.fmu.description import GROUPS
 from fowtio.export.fmu.inside import inside_of, load_columns, with_sea_headings
-from fowtio.export.fmu.omissions import has_waves, jonswap_sea
+from fowtio.export.fmu.omissions import has_waves
 from fowtio.export.fmu.tables import FmuTables
 from fowtio.export.state_space.fit import (
     SolvedCase,
@@ -29,11 +29,11 @@ from fowtio.export.state_space.loops import operates
 from fowtio.results.checks import assembly_alerts, require_stable
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
-from model.environment.sea import wave_spectrum
 from model.loads.channels import LinearOutputs, join_outputs
 from model.loads.sections import anchor_tensions
 from model.state_space import ports
-from model.state_space.excitation import ExcitationFit, fit_live_force
+from model.state_space.equations import froude_factor
+from model.state_space.excitation import LONG_SHIFT, WaveForce
 from model.state_space.exciting_drag import (
     drag_growth,
     grown_filter,
@@ -41,8 +41,7 @@ from model.state_space.exciting_drag import (
     with_exciting_drag,
 )
 from model.state_space.ports import DEVIATIONS, WAVE_FORCES, ConnectionPoint, Port
-from model.state_space.reduction import WAVE_STEP, Reduction
-from model.state_space.sensitivity import fitting_frequencies
+from model.state_space.reduction import Reduction
 from model.state_space.state_space import StateSpace, reduce_balanced
 from model.system.assemble import to_platform
 
@@ -61,6 +60,12 @@ class Linearised:
         Of the inputs.
     columns : dict of str to int
         Index among these headings, by the name of each elevation input.
+    lead_time : float or None
+        Of the elevation inputs [s], if the user has chosen it.
+    exact_waves : WaveForce
+        The wave loads of the load case, without those that make up for errors of the fits.
+    attached : tuple of ConnectionPoint
+        The points whose forces are inputs.
     reductions : (k,) tuple of Reduction
     linear : (k,) tuple of StateSpace
         With the moorings as the load case has linearised them.
@@ -77,6 +82,9 @@ class Linearised:
     own: int
     groups: tuple[str, ...]
     columns: dict[str, int]
+    lead_time: float | None
+    exact_waves: WaveForce
+    attached: tuple[ConnectionPoint, ...]
     reductions: tuple[Reduction, ...]
     linear: tuple[StateSpace, ...]
     spaces: tuple[StateSpace, ...]
@@ -123,6 +131,7 @@ def linearise(
     controller: bool = True,
     points: Mapping[str, Sequence[float]] | None = None,
     headings: Sequence[float] = (),
+    lead_time: float | None = None,
     wind_speeds: Sequence[float] | None = None,
     moorings: bool = True,
     order: int | None = None,
@@ -137,6 +146,8 @@ def linearise(
         raise ModelError(f"nothing would act on the FMU; the inputs are {', '.join(GROUPS)}")
     headings = tuple(headings) or (case.sea.heading,)
     check_headings(assembly.model.hydro, headings)
+    if lead_time is not None:
+        _check_lead_time(lead_time, LONG_SHIFT / froude_factor(assembly.model.hydro), groups)
     require_plausible(assembly_alerts(assembly), case.name)
     cases = _cases(assembly, case, groups, wind_speeds)
     solved = _solved(assembly, cases, dynamic_lines=moorings and has_waves(case))
@@ -146,7 +157,10 @@ def linearise(
         solved[own] = replace(solved[own], waves=with_exciting_drag(solved[own].waves))
     growth = [_drag_growth(each, solved[own]) for each in solved]
     columns = heading_columns("elevation", headings, solved[own].waves.heading)
-    reductions = _reductions(solved, own, columns, growth, elevations="elevation" in groups)
+    reductions = _reductions(
+        solved, own, columns, growth, elevations="elevation" in groups, lead_time=lead_time
+    )
+    exact_waves = solved[own].waves
     solved[own] = replace(solved[own], waves=reductions[own].waves)
     point = solved[own].result.point
     held = point.system.mooring if moorings else None
@@ -169,6 +183,9 @@ def linearise(
         own=own,
         groups=groups,
         columns=columns,
+        lead_time=lead_time,
+        exact_waves=exact_waves,
+        attached=_with_fairleads(attached, point, moorings),
         reductions=tuple(reductions),
         linear=linear,
         spaces=tuple(spaces),
@@ -176,6 +193,13 @@ def linearise(
         reach=reach,
         reduction_bound=max(bounds),
     )
+
+
+def _check_lead_time(lead_time: float, longest: float, groups: Collection[str]) -> None:
+    if "elevation" not in groups:
+        raise ModelError("a lead time needs the input Wave.Elevation; add elevation to --inputs")
+    if not 0 <= lead_time <= longest:
+        raise ModelError(f"the lead time is {lead_time:g} s; expected 0 to {longest:g} s")
 
 
 def _default_case(cases: Sequence[LoadCase]) -> LoadCase:
@@ -271,13 +295,10 @@ def _reductions(
     growth: Sequence[np.ndarray],
     *,
     elevations: bool,
+    lead_time: float | None,
 ) -> list[Reduction]:
     """Fit radiation and wave loads in the load case, and all other forces at each wind speed."""
-    first = solved[own].reduced(columns, elevations=elevations, jointly=False)
-    if first.excitation:
-        live = _live_elevation(solved[own], columns["elevation"])
-        fits = {"elevation": first.excitation["elevation"], "live_elevation": live}
-        first = replace(first, excitation={**fits, **first.excitation})
+    first = solved[own].reduced(columns, elevations=elevations, lead_time=lead_time, jointly=False)
     out = []
     for k, each in enumerate(solved):
         main = int(each.result.response.excitation.wave_spectrum.sum(axis=1).argmax())
@@ -287,14 +308,13 @@ def _reductions(
     return out
 
 
-def _live_elevation(solved: SolvedCase, column: int) -> ExcitationFit:
-    equations, result = solved.equations, solved.result
-    data, natural = result.model.hydro.omega, result.point.modes.frequency
-    omega = fitting_frequencies(equations, data, natural, WAVE_STEP)
-    motion = equations.responses(omega)[0][..., : len(equations.dofs)]
-    compliance = reindex(motion, equations.dofs, PLATFORM_DOFS, 1, 2)
-    spectrum = wave_spectrum(jonswap_sea(result.case.sea), omega)
-    return fit_live_force(solved.waves.on_platform(), column, omega, spectrum, compliance)
+def _with_fairleads(
+    attached: Sequence[ConnectionPoint], point: OperatingPoint, moorings: bool
+) -> tuple[ConnectionPoint, ...]:
+    """Return the connection points, to which an FMU without moorings adds the fairleads."""
+    if moorings or point.system.mooring is None or point.mean.mooring is None:
+        return tuple(attached)
+    return (*attached, *ports.fairlead_points(point.system.mooring, point.mean.mooring))
 
 
 def _space(
@@ -309,8 +329,8 @@ def _space(
     """Return the state space of one operating point, whose inputs include given loads."""
     point, equations = result.point, reduction.equations
     system, mean = point.system, point.mean
-    if not moorings and system.mooring is not None and mean.mooring is not None:
-        attached = [*attached, *ports.fairlead_points(system.mooring, mean.mooring)]
+    attached = _with_fairleads(attached, point, moorings)
+    if not moorings:
         system = replace(system, mooring=None)
     inputs = [Port(name=name, unit="m", acts={name: 1.0}) for name in reduction.excitation]
     inputs += loads

@@ -82,10 +82,6 @@ _FORCES = {
 _INITIAL = {"fa1": "FA1", "fa2": "FA2", "ss1": "SS1", "ss2": "SS2"}
 _INPUTS = {
     "elevation": ("Wave.Elevation", "wave elevation at the origin, advanced by Wave.TimeShift"),
-    "live_elevation": (
-        "Wave.LiveElevation",
-        "present wave elevation at the origin; the force is estimated from its history",
-    ),
     "blade_pitch": ("Rotor.BladePitch", "collective blade pitch"),
     "generator_torque": ("Generator.Torque", "torque on the generator's shaft"),
     "command_mode": ("Generator.CommandMode", "0: controller, 1: torque command, 2: power command"),

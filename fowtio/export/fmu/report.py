@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
+from itertools import groupby
 
-from fowtio.export.fmu.accuracy import FATIGUE_TOLERANCE, TOLERANCE, ChannelError
+from fowtio.export.fmu.accuracy import FATIGUE_TOLERANCE, TOLERANCE, ChannelError, largest_errors
 from fowtio.export.fmu.check import Finding
 from fowtio.export.fmu.export import Exported
+from fowtio.export.fmu.names import input_name
 from fowtio.report.document import Document, Rows
-from fowtio.report.quantities import display_unit
-from fowtio.report.table import ROW, Table, columns
-from model.loads.statistics import Statistics
+from fowtio.report.table import Table, columns
+
+_WAVES = {"sea": "internal sea", "elevation": "Wave.Elevation", "wave_force": "force inputs"}
+_ERRORS = "Error of σ [%:.1f] | Error of time series [%:.1f] | Weighted for fatigue [%:.1f]"
 
 
 def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Document:
@@ -30,9 +34,15 @@ def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Doc
         "notes": description.notes,
         "statistics": complete.statistics.by_channel(),
         "errors": exported.errors,
+        "lead_errors": exported.lead_errors,
+        "platforms": exported.platforms,
         "settings": complete.settings,
         "checks": findings,
-        "units": {"time_shift": "s", "errors": "fraction; wind_speed in m/s"},
+        "units": {
+            "time_shift": "s",
+            "errors": "fraction; wind_speed in m/s",
+            "lead_errors": "as errors",
+        },
     }
     checks = [(f.name, f"{f.verdict}: {f.text}") for f in findings]
     return Document(
@@ -40,8 +50,13 @@ def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Doc
         alerts=exported.alerts,
         summary=[
             Rows("", list(_export_rows(exported))),
-            _error_table(complete.statistics, exported.errors),
+            _error_table([e for e in exported.errors if e.excess > 1], "Outputs beyond the limits"),
+            _lead_table(exported.lead_errors),
             Rows("Checks", checks),
+        ],
+        details=[
+            Rows("State-space model", list(_fit_rows(exported))),
+            _error_table(exported.errors, "Largest errors against fowtio run"),
         ],
         data=data,
         passed=all(f.passed is not False for f in findings)
@@ -49,48 +64,77 @@ def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Doc
     )
 
 
-def _error_table(found: Statistics, errors: Sequence[ChannelError]) -> Table | None:
-    """Return the statistics of the load case, and the largest errors of each channel."""
-    worst, rows = {e.channel: e for e in sorted(errors, key=lambda e: e.excess)}, []
-    for k, name in enumerate(found.names):
-        if (e := worst.get(name)) is not None:
-            unit, factor = display_unit(found.units[k])
-            values = (factor * float(v[k]) for v in (found.std, found.equivalent))
-            percent = (100 * value for value in (e.std, e.error, e.fatigue_error))
-            verdict = "pass" if e.excess <= 1 else "fail"
-            rows.append((name, unit, *values, *percent, e.wind_speed, e.waves, verdict))
-    headings = columns(
-        f"Channel | Unit | σ [{ROW}] | DEL [{ROW}] | Δσ [%:.1f] | Error [%:.1f]",
-        "Fatigue error [%:.1f] | Wind [m/s:.1f] | Waves | Check",
+def _percentages(error: ChannelError) -> tuple[float, ...]:
+    return 100 * error.std, 100 * error.error, 100 * error.fatigue_error
+
+
+def _error_table(errors: Sequence[ChannelError], title: str) -> Table | None:
+    """Return the largest errors of each channel, and where they occur; the worst comes first."""
+    worst: dict[str, ChannelError] = {}
+    for error in sorted(errors, key=lambda e: -e.excess):
+        worst.setdefault(error.channel, error)
+    rows = [(e.channel, *_percentages(e), e.wind_speed, _WAVES[e.waves]) for e in worst.values()]
+    if not rows:
+        return None
+    headings = columns("Channel", _ERRORS, "At wind speed [m/s:.1f] | With waves from")
+    return Table(name="errors", title=title, columns=headings, rows=tuple(rows), whole=True)
+
+
+def _lead_table(errors: Sequence[ChannelError]) -> Table | None:
+    """Return the errors that a chosen lead time leaves in each channel."""
+    if not errors:
+        return None
+    return Table(
+        name="lead_errors",
+        title="Response to the waves of the load case with this lead time",
+        columns=columns("Channel | Input", _ERRORS),
+        rows=tuple((e.channel, input_name(e.waves)[0], *_percentages(e)) for e in errors),
     )
-    note = (
-        "σ and DEL are those of fowtio run in the load case. The error is the root mean square of "
-        f"the difference between FMU and frequency-domain model, at most {100 * TOLERANCE:g} %, "
-        "and the fatigue error the same with the weights of a DEL, at most "
-        f"{100 * FATIGUE_TOLERANCE:g} %. They are given for the wind speed and the wave inputs "
-        "where they are largest."
-    )
-    title = "Comparison with fowtio run"
-    fails = any(error.excess > 1 for error in errors)
-    table = Table(
-        name="errors", title=title, columns=headings, rows=tuple(rows), note=note, whole=fails
-    )
-    return table if rows else None
 
 
 def _export_rows(exported: Exported) -> Iterator[tuple[str, str]]:
-    """Files, states, inputs and fits of an export."""
-    linearised, description = exported.linearised, exported.description
+    """Yield the files, platforms, inputs and accuracy of an export."""
     for version, path in exported.files.items():
         yield f"FMI {version}", f"{path} ({path.stat().st_size / 1e3:.0f} kB)"
+    platforms = ", ".join(exported.platforms)
+    if "win64" not in exported.platforms:
+        with_windows = ",".join([*exported.platforms, "win64"])
+        platforms += f"; to add Windows, export with --platform {with_windows}"
+    yield "runs on", platforms
+    yield "inputs", _short([v.name for v in exported.description.of_kind("input")])
+    if "elevation" in exported.linearised.groups:
+        yield "lead time", _lead_time(exported)
+    if exported.errors:
+        yield "accuracy", _accuracy(exported)
+
+
+def _lead_time(exported: Exported) -> str:
+    lead_time = exported.description.time_shift
+    text = "Supply Wave.Elevation " + (f"{lead_time:g} s ahead" if lead_time else "as it occurs")
+    if not exported.lead_errors:
+        return f"{text}, or choose another time with --lead-time."
+    return f"{text}. This leaves errors of up to {largest_errors(exported.lead_errors)}."
+
+
+def _accuracy(exported: Exported) -> str:
+    subject = "Without Wave.Elevation, the" if exported.lead_errors else "The"
+    fatigue_error = max(e.fatigue_error for e in exported.errors)
+    return (
+        f"{subject} linear response differs from that of fowtio run by up to "
+        f"{largest_errors(exported.errors)}; the limit is {100 * TOLERANCE:g} %. Weighted for "
+        f"fatigue, it differs by up to {100 * fatigue_error:.1f} %; the limit is "
+        f"{100 * FATIGUE_TOLERANCE:g} %. These are root mean square differences of the time "
+        "series, and σ is the standard deviation."
+    )
+
+
+def _fit_rows(exported: Exported) -> Iterator[tuple[str, str]]:
+    """Yield the sizes and errors of the fits."""
+    linearised = exported.linearised
     bound = linearised.reduction_bound
     reduced = f", reduced; error bound {bound:.2g}" if bound else ""
     yield "states", ", ".join(str(space.order) for space in linearised.spaces) + reduced
-    yield "inputs", _short([v.name for v in description.of_kind("input")])
-    radiation, excitation = (
-        linearised.reduction.radiation,
-        linearised.reduction.excitation.get("elevation"),
-    )
+    radiation = linearised.reduction.radiation
     blocks = zip(radiation.blocks, radiation.orders, strict=True)
     yield "radiation", "; ".join(f"{' and '.join(b)}: {order} poles" for b, order in blocks)
     yield (
@@ -98,26 +142,14 @@ def _export_rows(exported: Exported) -> Iterator[tuple[str, str]]:
         f"largest error {100 * radiation.largest_error:.2f} % of a pair's peak; "
         f"minimum damping {radiation.min_damping[1]:.1e} of the peak",
     )
-    if excitation is not None:
-        yield (
-            "excitation fit",
-            f"{len(excitation.a)} states, delay {excitation.shift:g} s; largest error "
-            f"{100 * excitation.worst:.2f} % of a response",
-        )
-        live = linearised.reduction.excitation["live_elevation"]
-        yield (
-            "live elevation",
-            f"without a lead time, the error of the motions is {100 * live.worst:.0f} % of their σ",
-        )
+    if excitation := linearised.reduction.excitation.get("elevation"):
+        yield "excitation", f"{len(excitation.a)} states"
 
 
 def _short(names: Sequence[str]) -> str:
-    """Names of variables, the six components of a force and moment as one."""
-    out = []
-    for name in names:
-        stem, _, axis = name.rpartition("Force")
-        if stem and axis == "X":
-            out.append(f"{stem}ForceX ... {stem.split('.')[-1]}MomentZ")
-        elif not (stem and axis in ("Y", "Z")) and "Moment" not in name:
-            out.append(name)
-    return ", ".join(out) or "none"
+    """Return the names of variables, with only the first and last component of each load."""
+    groups = groupby(names, key=lambda name: re.sub(r"(Force|Moment)[XYZ]$", "", name))
+    texts = []
+    for _, (first, *others) in groups:
+        texts.append(f"{first} ... {others[-1].split('.')[-1]}" if others else first)
+    return ", ".join(texts) or "none"

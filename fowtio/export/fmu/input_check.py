@@ -1,0 +1,243 @@
+"""The response of an FMU's binary to each of its inputs, beside the frequency-domain equations.
+
+One input at a time oscillates with a small amplitude, in still water and steady wind. The
+frequencies lie away from the resonances, so the response is stationary after a short ramp.
+The expected response is solved from the equations of `analyse`, without the state space.
+A nonlinear rotor enters them by its tangent, with the blade pitch and generator torque that the FMU
+had. The comparison therefore also holds where a controller switches between its regions.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from fowtio.export.fmu.description import COMMANDS, MEASURED_WIND
+from fowtio.export.fmu.export import Exported
+from fowtio.export.fmu.linear_model import Linearised
+from fowtio.export.fmu.names import input_name
+from fowtio.export.fmu.simulation.runner import Runner
+from model.dynamics.dofs import platform_matrix, reindex
+from model.state_space import ports
+from model.state_space.equations import WINDS, LinearEquations, froude_factor
+from model.state_space.rational import frequency_response
+from model.state_space.sensitivity import largest_of_unit
+from model.state_space.wind_filter import filter_response
+from model.turbine.control.tangent import CONTROLS, SENSED, SIGNALS, TangentRotor
+
+INPUT_TOLERANCE = 0.1  # that of the least accurate fit, the one of the loads of dynamic lines
+_STEP = 0.05  # s at full scale; with longer ones, the kinks of an input shake the tower top
+_RAMP, _SETTLING, _RECORD = 800, 400, 2400  # steps
+# Of the record: periods of 12 to 5.5 s at full scale. Their sums and differences lie between them.
+_HARMONICS = np.array([10, 14, 18, 22])
+_FREQUENCIES = 2  # of these harmonics are used
+# Amplitudes by unit, about a hundredth of the loads in operation, and their powers of the length
+_AMPLITUDES = {
+    "m": (0.01, 1.0),
+    "N": (1e4, 3.0),
+    "N.m": (3e5, 4.0),
+    "m/s": (0.05, 0.5),
+    "1/s": (1e-3, -0.5),
+    "rad": (1e-3, 0.0),
+}
+_TORQUE_SHARE = 0.01  # amplitude of the generator torque over its mean
+_MINOR = 0.2  # of the strongest response to an input: weaker ones are compared with this part
+_NO_WAVES = {"Sea.HighCutoff": 0.0, "Swell.HighCutoff": 0.0}  # unlike Hs = 0, this keeps the drag
+
+
+@dataclass(frozen=True, kw_only=True)
+class InputResponse:
+    """The largest relative error of the response to an input, and the output that has it."""
+
+    input: str
+    output: str
+    error: float
+
+
+def input_responses(
+    exported: Exported, runner: Runner, channels: Mapping[str, str], steady: Mapping[str, float]
+) -> list[InputResponse]:
+    """Drive every input of an FMU, and return the errors of its responses.
+
+    Parameters
+    ----------
+    channels : mapping of str to str
+        The outputs to compare, by their channels.
+    steady : mapping of str to float
+        Parameters that switch the FMU's own loads off; those that it lacks are ignored.
+    """
+    description = exported.description
+    start = {n: value for n, value in {**steady, **_NO_WAVES}.items() if n in runner.variables}
+    columns = [description.columns[k] for k in description.input_column]
+    driven = [column for column in columns if column not in COMMANDS]
+    responses = _oscillations(exported, runner, driven, channels, start) if driven else []
+    if description.inside.controlled:
+        responses += _commands(exported.linearised, runner, start)
+    return responses
+
+
+def _oscillations(
+    exported: Exported,
+    runner: Runner,
+    columns: list[str],
+    channels: Mapping[str, str],
+    start: Mapping[str, float],
+) -> list[InputResponse]:
+    linearised = exported.linearised
+    names = [input_name(column)[0] for column in columns]
+    amplitudes = {name: _amplitude(linearised, runner, name) for name in names}
+    outputs = list(channels.values())
+    rotor = _tangent(linearised)
+    omega, simulated = _simulated(linearised, rotor, runner, amplitudes, outputs, start)
+
+    equations = _open_loop(linearised, rotor)
+    rows = [equations.outputs.names.index(channel) for channel in channels]
+    gain = equations.responses(omega)[1][:, rows]
+    per_unit = _input_loads(linearised, equations, omega)
+    loads = np.stack([per_unit[c] * amplitudes[n] for c, n in zip(columns, names, strict=True)])
+    for control in CONTROLS if linearised.inside.controlled else ():
+        loads += per_unit[control] * simulated[..., [outputs.index(input_name(control)[0])]]
+    expected = np.einsum("ncl,inl->inc", gain, loads)
+
+    # Channels of different units become comparable through their largest response to any input.
+    size = np.linalg.norm(expected, axis=1)
+    largest = largest_of_unit(size.max(axis=0), [equations.outputs.units[k] for k in rows])
+    largest = np.where(largest > 0, largest, np.inf)
+    strongest = (size / largest).max(axis=1, keepdims=True, initial=1e-6)
+    reference = np.maximum(size, _MINOR * strongest * largest)
+    errors = np.linalg.norm(simulated - expected, axis=1) / reference
+    return [
+        InputResponse(input=name, output=outputs[error.argmax()], error=float(error.max()))
+        for name, error in zip(names, errors, strict=True)
+    ]
+
+
+def _amplitude(linearised: Linearised, runner: Runner, name: str) -> float:
+    if name == "Generator.Torque":
+        return _TORQUE_SHARE * runner.constant(name)
+    amplitude, power = _AMPLITUDES[runner.variables[name].unit]
+    length_scale = froude_factor(linearised.result.model.hydro) ** -2
+    return amplitude * length_scale**power
+
+
+def _tangent(linearised: Linearised) -> TangentRotor | None:
+    """Linearise a controlled rotor, with its coefficients averaged over the turbulent disk."""
+    if (controlled := linearised.point.controlled) is None:
+        return None
+    in_wind = linearised.point.rotor_in_wind
+    rotor = replace(in_wind.rotor, performance=controlled.performance(controlled.within))
+    return replace(in_wind, rotor=rotor).tangent
+
+
+def _steady_input(runner: Runner, name: str, rotor: TangentRotor | None) -> float:
+    """Return the value of an input in still water and steady wind."""
+    if name.startswith("Wave."):
+        return 1e-12  # any value but zero ends the random forces of the internal sea
+    for control in CONTROLS:
+        if rotor and name == input_name(control)[0]:  # its start value is the mean in turbulence
+            return rotor.steady[list(SIGNALS).index(control)]
+    return runner.constant(name)
+
+
+def _simulated(
+    linearised: Linearised,
+    rotor: TangentRotor | None,
+    runner: Runner,
+    amplitudes: Mapping[str, float],
+    outputs: list[str],
+    start: Mapping[str, float],
+) -> tuple[NDArray, NDArray]:
+    """Return frequencies (n,) [rad/s], and the complex outputs (i, n, c) that each input causes."""
+    step = _STEP / froude_factor(linearised.result.model.hydro)
+    candidates = 2 * np.pi * _HARMONICS / (_RECORD * step)
+    clearance = np.abs(candidates[:, None] - linearised.point.modes.frequency).min(axis=1)
+    omega = np.sort(candidates[np.argsort(-clearance)[:_FREQUENCIES]])
+
+    steps = _RAMP + _SETTLING + round(linearised.reduction.time_advance / step) + _RECORD
+    samples = np.arange(steps + 1)
+    phasors = np.exp(1j * np.outer(omega, step * samples))
+    ramp = np.sin(np.pi / 2 * np.minimum(samples / _RAMP, 1.0)) ** 2
+    signal = ramp * phasors.real.sum(axis=0)
+    # Hann's window keeps the remaining free vibrations out of the Fourier coefficients.
+    window = np.hanning(_RECORD + 1)[1:]
+    transform = 2 * phasors[:, -_RECORD:].conj() * window / window.sum()
+
+    held = {name: np.full(steps + 1, _steady_input(runner, name, rotor)) for name in amplitudes}
+    if rotor and "Generator.Torque" in held:
+        # The steady thrust heels the floater differently, which changes the aerodynamic power.
+        # Without a controller, the torque must follow it to keep the speed of the tangent.
+        speed = runner.run(steps, step, held, ["Rotor.Speed"], start)[-_RECORD:].mean()
+        held["Generator.Torque"] *= speed / rotor.steady[list(SIGNALS).index("rotor_speed")]
+    undisturbed = runner.run(steps, step, held, outputs, start)
+    responses = []
+    for name, amplitude in amplitudes.items():
+        mean = linearised.case.wind_speed if name == "Wind.PointSpeed" else held[name]
+        series = runner.run(steps, step, held | {name: mean + amplitude * signal}, outputs, start)
+        responses.append(transform @ (series - undisturbed)[-_RECORD:])
+    return omega, np.array(responses)
+
+
+def _open_loop(linearised: Linearised, rotor: TangentRotor | None) -> LinearEquations:
+    """Return the equations without a controller, and without moorings if the FMU has none."""
+    equations, point = linearised.solved[linearised.own].equations, linearised.point
+    if rotor is not None:
+        equations = replace(equations, rotor=rotor.loop(closed=False))
+    mooring, static = point.system.mooring, point.mean.mooring
+    averaged = linearised.result.response.restoring
+    if linearised.inside.tension or mooring is None or static is None or averaged is None:
+        return equations
+    lines = averaged.stiffness - ports.lever_stiffness(mooring, static)
+    stiffness = equations.stiffness - platform_matrix(equations.dofs, lines)
+    return replace(equations, stiffness=stiffness)
+
+
+def _input_loads(
+    linearised: Linearised, equations: LinearEquations, omega: NDArray
+) -> dict[str, NDArray]:
+    """Return the loads (n, q + c) of the equations per unit of each input, by its column."""
+    point, names = linearised.point, tuple(equations.loads)
+    constant = np.ones((len(omega), 1), dtype=complex)
+    load_ports = [ports.load_port(name) for name in names]
+    loads = {force: constant * np.isin(load_ports, force) for force in ports.WAVE_FORCES}
+    for port in ports.force_ports(
+        equations, point.structure, point.turbine_channels, linearised.groups, linearised.attached
+    ):
+        loads[port.name] = constant * [port.acts[name] for name in names]
+
+    waves = linearised.exact_waves
+    for name, fit in linearised.reduction.excitation.items():
+        if linearised.lead_time is None:
+            delay = np.exp(-1j * omega * fit.shift)[:, None]
+            loads[name] = delay * waves.loads(equations, omega, [linearised.columns[name]])[..., 0]
+        else:  # the export has stated the error of this filter
+            filtered = frequency_response(fit.a, fit.b[:, None], fit.c, omega)[..., 0]
+            loads[name] = reindex(filtered, (*waves.names[:6], *fit.others), names)
+
+    loads.update(zip(WINDS, np.moveaxis(equations.wind_loads(omega), -1, 0), strict=True))
+    if linearised.inside.wind_filter is not None:
+        averaging = filter_response(linearised.inside.wind_filter[linearised.own], omega)
+        loads[MEASURED_WIND] = averaging[:, None] * loads["wind"]
+    if point.controlled is not None:
+        by_control = equations.rotor_loads(omega)[..., len(SENSED) :]
+        loads.update(zip(CONTROLS, np.moveaxis(by_control, -1, 0), strict=True))
+    return loads
+
+
+def _commands(
+    linearised: Linearised, runner: Runner, start: Mapping[str, float]
+) -> list[InputResponse]:
+    """Lower the commands of torque and power by a fifth; the generator must follow them."""
+    step = _STEP / froude_factor(linearised.result.model.hydro)
+    responses = []
+    for mode, output in enumerate(("Generator.Torque", "Generator.Power"), start=1):
+        name = f"{output}Command"
+        initial = runner.run(0, step, {}, [output], start).item()
+        command = initial * np.linspace(1.0, 0.8, _SETTLING + 1)
+        inputs = {"Generator.CommandMode": np.full(len(command), mode), name: command}
+        series = runner.run(_SETTLING, step, inputs, [output], start)[:, 0]
+        error = np.sqrt(np.mean((series - command) ** 2)) / max(np.ptp(command), 1e-300)
+        responses.append(InputResponse(input=name, output=output, error=float(error)))
+    return responses

@@ -1,0 +1,123 @@
+"""The wave force from an elevation that is known only a given time ahead.
+
+A wave loads the hull before its crest arrives. The part of the force that begins earlier than the
+lead time must be predicted from the past waves, which is possible as far as their spectrum is
+narrow. The filter minimises the mean square error of all motions and loads: it is a causal Wiener
+filter with fixed poles.
+
+References
+----------
+N. Wiener, Extrapolation, Interpolation, and Smoothing of Stationary Time Series (1949).
+"""
+
+from __future__ import annotations
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.dynamics.dofs import reindex
+from model.frequencies import integration_weights
+from model.interpolation import interpolate
+from model.state_space.equations import LinearEquations, froude_factor
+from model.state_space.excitation import NO_FORCE, ExcitationFit, WaveForce, acting_forces, fading
+from model.state_space.rational import (
+    normal_equations,
+    orthogonal,
+    partial_fractions,
+    parts,
+    real_matrix,
+    realisation,
+    side_by_side,
+)
+from model.state_space.sensitivity import largest_of_unit
+
+# Times and frequencies are those at full scale; see `froude_factor`.
+_MEMORY = 60.0  # s that the filter remembers beyond the lead time
+_SLOW_DECAYS = np.array([0.01, 0.04])  # rad/s, for the force near the resonance of surge
+_BROAD_BAND = (0.3, 1.0)  # rad/s: the peaks of seas with periods from 6 to 20 s
+_BROAD_WEIGHT = 0.1  # of the squared errors in these seas, beside those in the load case
+_NOISE = 1e-3  # of the broad spectrum, at all frequencies; it protects moorings and tower
+_FORCE_WEIGHT = 1e-3  # of the mean square error of a force over its peak
+_LOSS_FACTOR = 0.01  # keeps an undamped resonance from taking all the weight
+_MINOR = 0.05  # of the largest σ of the same unit: smaller channels are compared with this part
+
+
+def broad_spectrum(equations: LinearEquations, omega: NDArray) -> NDArray:
+    """Return the shape (n,) of a wave spectrum that spans the usual seas, at omega [rad/s]."""
+    low, high = np.multiply(_BROAD_BAND, froude_factor(equations.system.hydro))
+    return np.exp(-((low / omega) ** 4)) / (1 + (omega / high) ** 5)
+
+
+def fit_with_lead(
+    equations: LinearEquations,
+    waves: WaveForce,
+    column: int,
+    omega: NDArray,
+    sea: NDArray,
+    lead_time: float,
+) -> ExcitationFit:
+    """Return the filter from the elevation, a lead time [s] ahead, to the six platform loads.
+
+    Parameters
+    ----------
+    column : int
+        Index of the heading.
+    omega : (n,) array
+        Ascending frequencies in the band of the equations [rad/s].
+    sea : (k,) array
+        Wave spectrum of the load case at `waves.omega`; zero in still water.
+    """
+    scale, top = froude_factor(waves.hydro), omega[-1]
+    # The force is also fitted beside the band, where an error would excite moorings and tower.
+    omega = np.r_[omega[0] * np.linspace(0.1, 0.9, 5), omega, top * np.geomspace(1.005, 3, 200)]
+    delay = fading(omega, top) * np.exp(-1j * omega * lead_time)
+    loads = waves.at(omega, column) * delay[:, None]
+    acting = np.flatnonzero(acting_forces(loads[:, :6], scale))
+    if not len(acting):
+        return NO_FORCE
+    gain = equations.responses(omega, _LOSS_FACTOR)[1]
+    gain = reindex(gain, tuple(equations.loads), waves.names)
+    raos = np.einsum("ncl,nl->nc", gain, loads)
+
+    units = equations.outputs.units
+    in_case = _weights(omega, interpolate(omega, waves.omega, sea), raos, units)
+    in_others = _weights(omega, broad_spectrum(equations, omega) + _NOISE, raos, units)
+    weighted_gain = np.sqrt(in_case + _BROAD_WEIGHT * in_others)[..., None] * gain[..., acting]
+
+    # Unless the force itself counts, the prediction amplifies noise where the floater hardly moves.
+    force = loads[:, acting]
+    peak = np.abs(force).max(axis=0)
+    force_weight = np.sqrt(_FORCE_WEIGHT * integration_weights(omega) / top)
+    weighted_gain = np.hstack([weighted_gain, force_weight[:, None, None] * np.diag(1 / peak)])
+
+    # Poles at equal distances Δω can represent any impulse response that lasts 2π / Δω.
+    spacing = 2 * np.pi / (lead_time + _MEMORY / scale)
+    poles = np.r_[-scale * _SLOW_DECAYS, 1j * np.arange(spacing, 1.2 * top, spacing) - spacing]
+    basis = partial_fractions(1j * omega, poles)
+    coefficients = _least_squares(basis, weighted_gain, force)
+
+    a, b = realisation(poles)
+    c, error = np.zeros((6, len(a))), np.zeros(6)
+    c[acting] = coefficients.T
+    error[acting] = np.abs(basis @ coefficients - force).max(axis=0) / peak
+    return ExcitationFit(a=a, b=b, c=c, shift=lead_time, error=error)
+
+
+def _weights(omega: NDArray, spectrum: NDArray, raos: NDArray, units: tuple[str, ...]) -> NDArray:
+    """Return weights (n, c) that sum squared errors of RAOs (n, c) to a share of the variance."""
+    energy = spectrum * integration_weights(omega)
+    std = np.sqrt(energy @ np.abs(raos) ** 2)
+    std = np.maximum(std, _MINOR * largest_of_unit(std, units))
+    return energy[:, None] / np.where(std > 0, std, np.inf) ** 2
+
+
+def _least_squares(basis: NDArray, gain: NDArray, force: NDArray) -> NDArray:
+    """Return the real x (b, l) that minimises |gain (n, c, l) (basis (n, b) x - force (n, l))|."""
+    basis, back = orthogonal(basis)
+    rows = real_matrix(gain)
+    square = rows.mT @ rows
+    target = np.einsum("nij,nj->ni", square, side_by_side(force))
+    normal, right = normal_equations([parts(basis, axis=1)] * force.shape[1], square, target)
+    size = np.sqrt(np.diag(normal))
+    solution = np.linalg.lstsq(normal / np.outer(size, size), right / size, rcond=1e-12)[0] / size
+    return back @ solution.reshape(force.shape[1], -1).T
