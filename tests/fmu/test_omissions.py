@@ -133,6 +133,8 @@ def test_the_tension_table_shrinks_for_short_lines(oc4_loads, monkeypatch):
     [
         ({"case": "storm", "inputs": ["wind", "sea"]}, "'wind' cannot be given.*has no wind"),
         ({"inputs": ["rotor"]}, "'rotor' cannot be given.*no controlled rotor"),
+        ({"lead_time": -1.0}, "expected 0 to 90 s"),
+        ({"lead_time": 5.0, "inputs": ["sea"]}, "needs the input Wave.Elevation"),
         ({"inputs": []}, "nothing would act"),
         ({"case": "storm", "wind_speeds": [8.0]}, "need a load case in operation"),
         ({"wind_speeds": [-1.0]}, "expected positive"),
