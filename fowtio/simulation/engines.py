@@ -11,6 +11,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import numpy as np
+from scipy.signal import lfilter
 
 from fowtio.alerts import WARNING, Alert, concerning, require_plausible
 from fowtio.analysis.load_case import LoadCase
@@ -34,6 +35,7 @@ from fowtio.events import (
     event_duration,
     require_possible,
 )
+from fowtio.export.fmu.description import WIND_MEMORY
 from fowtio.export.fmu.export import export_fmu
 from fowtio.export.fmu.names import output_name
 from fowtio.export.fmu.omissions import has_waves
@@ -185,11 +187,19 @@ def _by_fmu(
     return {name: np.interp(time, fmu_time, values) for name, values in channels.items()}, alerts
 
 
+def _operating_speeds(wind: np.ndarray) -> list[float]:
+    """Return the operating points [m/s] that an FMU approaches in a wind (t,), which it filters."""
+    share = _FMU_STEP / WIND_MEMORY
+    slow = wind[0] + lfilter([share], [1.0, share - 1], wind - wind[0])
+    reached = np.append(slow, wind[-1])
+    count = 1 + int(np.ceil(np.ptp(reached) / _POINT_SPACING))
+    return np.linspace(reached.min(), reached.max(), count).tolist()
+
+
 def _run_fmu(
     result: LoadCaseResult, seed: int, wind: np.ndarray, commands: Channels
 ) -> tuple[Channels, list[Alert]]:
     """Export and run an FMU in a wind (t,); any commands (t,) replace its controller."""
-    count = 1 + int(np.ceil(np.ptp(wind) / _POINT_SPACING))
     variables = {name: output_name(name)[0] for name in (*result.point.outputs.names, _IN_RANGE)}
     variables = {WAVE: "Sea.Elevation", **variables}
     with TemporaryDirectory() as folder:
@@ -198,7 +208,7 @@ def _run_fmu(
             Path(folder, "event.fmu"),
             inputs=("sea", "wind", "rotor") if commands else ("sea", "wind"),
             controller="none" if commands else "deck",
-            wind_speeds=np.linspace(wind.min(), wind.max(), count).tolist(),
+            wind_speeds=_operating_speeds(wind),
             model_exchange=False,
         )
         with Runner(exported.files["2.0"]) as runner:
