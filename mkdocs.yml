@@ -56,6 +56,7 @@ nav:
       - Installation: tutorials/installation.md
       - Your deck to RAOs in five minutes: tutorials/first_deck.md
       - From .lin, MAP and WAMIT or AQWA files: tutorials/without_a_deck.md
+      - Couple the FMU to ROSCO and MoorDyn: tutorials/rosco_and_moordyn.md
       - A spar from a drawing: tutorials/spar_from_a_drawing.md
       - From a deck to a design verdict: tutorials/client_report.md
       - Notebooks:
@@ -82,6 +83,7 @@ nav:
       - Several floaters with shared moorings: how-to/farms.md
       - Site conditions and cost: how-to/site_and_fatigue.md
       - Simulate time series: how-to/simulate.md
+      - Decay, gust and shutdown: how-to/events.md
       - Elastic hull and member loads: how-to/elastic_hull.md
       - Sweep design parameters: how-to/sweep.md
       - Optimisation: how-to/optimisation.md
@@ -125,6 +127,7 @@ nav:
   - Validation:
       - Scorecard: validation/validation.md
       - Physics and statistics: validation/simulation.md
+      - Events: validation/event_validation.md
       - Elastic hull: validation/hull_validation.md
       - One input at a time: validation/differential.md
       - Hydrodynamics and mooring: validation/validation_examples.md

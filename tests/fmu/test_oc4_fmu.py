@@ -9,22 +9,29 @@ import pytest
 from fmu_samples import make
 from scipy.optimize import least_squares
 
+import fowtio
 from fowtio.errors import ModelError
 from fowtio.export.fmu.accuracy import accuracy_alerts, channel_errors
 from fowtio.export.fmu.archive import write_fmu
-from fowtio.export.fmu.check import MAGNITUDE, PHASE, check_file, check_fmu, compare_responses
+from fowtio.export.fmu.check import (
+    MAGNITUDE,
+    PHASE,
+    check_file,
+    check_fmu,
+    check_inputs,
+    compare_responses,
+)
 from fowtio.export.fmu.export import export_fmu
 from fowtio.export.fmu.report import export_document
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.simulation.simulate import simulate_fmu
+from fowtio.report.terminal import to_text
 from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import platform_matrix
 from model.environment.rotor_wind import rotor_spectra
 from model.environment.sea import SeaState, directional_spectrum, wave_spectrum
 from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record
-from model.interpolation import interpolate
 from model.mooring.system import mooring_state
 from model.state_space.rational import frequency_response
 from model.state_space.sensitivity import excited
@@ -33,6 +40,7 @@ from model.system.assemble import natural_modes
 pytestmark = pytest.mark.extended
 
 STILL = {"Wave.ForceY": 1e-9}  # a wave from outside, however small, ends the internal sea
+LINEAR = {"Settings.LinearDrag": 1}  # to compare with linear equations, and for steps of any length
 MOTIONS = [f"Platform.{d.capitalize()}" for d in PLATFORM_DOFS]
 
 
@@ -107,8 +115,6 @@ def test_other_studies(oc4_folder, tmp_path, study):
     """A spar, a tension-leg platform, a barge, a larger semisubmersible and a flexible rotor: every
     check is met, by both drives.
     """
-    import fowtio
-
     model = assemble_study(fowtio.load(oc4_folder.parent / f"{study}.fowt"))
     findings = check_fmu(
         export_fmu(model, tmp_path / "other.fmu", inputs=("wave_force", "elevation"))
@@ -151,7 +157,7 @@ def test_free_decay_has_the_models_periods_and_damping(parked):
                 "Tower.TopDeflectionFA" if name == "tower_fa1" else f"Platform.{name.capitalize()}"
             )
             step = 2 * np.pi / omega / 40
-            series = runner.run(40 * 12, step, STILL, [channel], start)[:, 0]
+            series = runner.run(40 * 12, step, STILL, [channel], start | LINEAR)[:, 0]
             t = np.arange(len(series)) * step
             use = t > 2 * 2 * np.pi / omega  # two cycles for the memory of the water to settle
             period, damping = _fit_decay(t[use], series[use], omega, zeta)
@@ -211,11 +217,11 @@ def test_a_short_crested_sea(parked):
     sea = SeaState(significant_height=4.0, peak_period=11.0, gamma=2.0, spreading=3.0)
     start = {"Sea.Hs": 4.0, "Sea.Tp": 11.0, "Sea.Gamma": 2.0, "Sea.Spreading": 3.0}
     with Runner(parked.files["2.0"]) as runner:
-        std = runner.run(4 * 7200, 0.5, {}, MOTIONS[:2], start)[7200:].std(axis=0)
+        std = runner.run(4 * 7200, 0.5, {}, MOTIONS[:2], start | LINEAR)[7200:].std(axis=0)
     loads = found.solved[0].waves
     columns = np.argsort(loads.heading)[:-1]  # the last is the first
     waves = directional_spectrum(sea, omega, loads.heading[columns])
-    gain = _gain_in_sea(found, omega, 4.0)[:, :2]
+    gain = _gain(found, omega)[:, :2]
     force = np.stack([loads.at(omega, k)[:, :6] for k in columns])
     variance = np.einsum("mn,mnc->c", waves, np.abs(np.einsum("nck,mnk->mnc", gain, force)) ** 2)
     # one random direction for each of some hundred waves near the peak
@@ -286,7 +292,8 @@ def test_a_force_at_the_tower_top(parked):
     with Runner(parked.files["2.0"]) as runner:
         # one step of a million seconds: exact discretisation has no limit, and all has died out
         rest, loaded = (
-            runner.run(1, 1e6, STILL | {"Tower.TopForceX": f}, outputs)[1] for f in (0.0, force)
+            runner.run(1, 1e6, STILL | {"Tower.TopForceX": f}, outputs, LINEAR)[1]
+            for f in (0.0, force)
         )
     top, base = 87.6, 10.0  # m: the OC4 tower (NREL/TP-5000-60601, table 2-1)
     generalised = np.zeros(len(system.dofs))
@@ -350,7 +357,8 @@ def test_a_point_on_the_tower_moves_with_it(parked):
     names += [f"Platform.{motion}" for motion in ("Surge", "Pitch", "Yaw")] + ["Tower.BaseTorsion"]
     with Runner(parked.files["2.0"]) as runner:
         rest, pushed = (
-            runner.run(1, 1e6, STILL | {"Point.gangway.ForceX": f}, names)[1] for f in (0.0, 1e5)
+            runner.run(1, 1e6, STILL | {"Point.gangway.ForceX": f}, names, LINEAR)[1]
+            for f in (0.0, 1e5)
         )
     place, shear, surge, pitch, yaw, torsion = pushed - rest
     assert torsion == pytest.approx(3 * 1e5, rel=0.01)  # the weight has a small arm as it rolls
@@ -378,7 +386,7 @@ def test_tensions_under_a_steady_force(parked, force):
     names = [f"Mooring.{end}Tension[{k}]" for end in ("Fairlead", "Anchor") for k in (1, 2, 3)]
     loads = STILL | {f"Platform.ExternalForce{a}": f for a, f in pull.items()}
     with Runner(parked.files["3.0"]) as runner:
-        found = runner.run(1, 1e6, loads, MOTIONS + names)[1]
+        found = runner.run(1, 1e6, loads, MOTIONS + names, LINEAR)[1]
     state = mooring_state(system.mooring, found[:6])
     known = np.concatenate([state.fairlead_tension, state.anchor_tension])
     assert np.hypot(*found[:2]) > 8  # m: straight on from the mean position, they err by over 10 %
@@ -447,7 +455,7 @@ def test_wind(oc4, tmp_path):
     steady = {"Wind.TurbulenceIntensity": 0.0}
     with Runner(exported.files["2.0"]) as runner:
         assert runner.constant("Wind.Speed") == 11.0
-        one = runner.run(1, 1e7, {"Wind.Speed": 12.0}, [*names, "Wind.RelativeSpeed"])
+        one = runner.run(1, 1e7, {"Wind.Speed": 12.0}, [*names, "Wind.RelativeSpeed"], LINEAR)
         gusty = runner.run(7200, 0.5, {}, names, {"Wind.MeanOffset": 0.0})
         gradients = runner.run(600, 0.5, {}, names, steady | {"Wind.GradientIntensity": 0.2})
     point, stiffness = result.point, exported.linearised.reduction.equations.stiffness
@@ -463,31 +471,49 @@ def test_wind(oc4, tmp_path):
     assert 0 < gradients[:, 1].std() < gusty[:, 1].std()
 
 
-def test_live_waves(parked):
-    """Without waves ahead of time the motions are estimates, as good as their stated errors say."""
-    omega = 2 * np.pi * np.arange(40, 800) / 3600
-    sea = SeaState(kind="jonswap", significant_height=1.77, peak_period=10.0)
-    amplitude = np.sqrt(2 * wave_spectrum(sea, omega) * omega[0] / 40)
-    turns = np.exp(1j * np.random.default_rng(3).uniform(0, 2 * np.pi, len(omega)))
-    spectrum = np.zeros(18001, dtype=complex)
-    spectrum[40:800] = amplitude * turns
+@pytest.mark.parametrize(
+    ("lead_time", "std_error", "severity"),
+    [(0.0, 0.25, "warning"), (5.0, 0.03, "warning"), (10.0, 0.03, "info")],
+)
+def test_a_chosen_lead_time(oc4_folder, tmp_path, lead_time, std_error, severity):
+    """The internal sea, fed back through the input, gives its own responses and the stated errors.
 
-    def series(lead):
-        ahead = np.exp(2j * np.pi * np.arange(18001) / 3600 * lead)
-        wave = np.fft.irfft(spectrum * ahead, 36000) * 18000
-        return np.append(np.tile(wave, 2), wave[0])
+    The limit of σ is that of any FMU; without a lead time, up to a quarter of the load is lost.
+    """
+    model = fowtio.build(oc4_folder / "input" / "oc4.fst")
+    exported = export_fmu(model, tmp_path, inputs=["sea", "elevation"], lead_time=lead_time)
+    assert [a.severity for a in exported.alerts if a.code == "fmu_lead_time"] == [severity]
+    assert export_document(exported).passed
+    outputs = {"PtfmPitch": "Platform.Pitch", "TwrBsMyt": "Tower.BaseMomentFA"}
+    steps, settled, ahead = 42000, 6000, round(lead_time / 0.1)
+    with Runner(exported.files["2.0"]) as runner:
+        assert runner.names("input") == ["Wave.Elevation"]
+        assert float(runner.variables["Wave.TimeShift"].start) == lead_time
+        internal = runner.run(steps + ahead, 0.1, {}, ["Sea.Elevation", *outputs.values()])
+        waves = {"Wave.Elevation": internal[ahead:, 0]}
+        driven = runner.run(steps, 0.1, waves, list(outputs.values()))[settled:]
+    exact = internal[settled : steps + 1, 1:]
+    assert driven.std(axis=0) == pytest.approx(exact.std(axis=0), rel=std_error)
+    stated = {error.channel: error.error for error in exported.lead_errors}
+    measured = (driven - exact).std(axis=0) / exact.std(axis=0)
+    # The internal sea itself may be off by 3 %.
+    assert measured == pytest.approx([stated[channel] for channel in outputs], abs=0.03)
 
-    with Runner(parked.files["2.0"]) as runner:
-        shift = runner.constant("Wave.TimeShift")
-        live, exact = (
-            runner.run(72000, 0.1, {f"Wave.{name}": series(lead)}, MOTIONS)[36000:]
-            for name, lead in (("LiveElevation", 0.0), ("Elevation", shift))
-        )
-    errors = parked.linearised.reduction.excitation["live_elevation"].error
-    for k in (0, 2, 4):
-        assert 0.1 < errors[k] < 0.4
-        difference = (live - exact)[:, k].std() / exact[:, k].std()
-        assert difference == pytest.approx(errors[k], rel=0.25)  # one record of an hour
+
+def test_the_check_finds_exchanged_inputs(parked, tmp_path):
+    assert check_inputs(parked, parked.files["3.0"]).passed
+    *others, lateral, vertical = parked.description.input_column
+    exchanged = replace(parked.description, input_column=(*others, vertical, lateral))
+    finding = check_inputs(parked, write_fmu(exchanged, tmp_path / "wrong.fmu"))
+    assert not finding.passed
+    named = [v.name for v in exchanged.of_kind("input") if v.name in finding.text]
+    assert named == ["Point.gangway.ForceY", "Point.gangway.ForceZ"]
+
+
+def test_the_summary_names_the_inputs_and_platforms(parked):
+    text = " ".join(to_text(export_document(replace(parked, platforms=("linux64",)))).split())
+    assert "Point.crane.ForceX ... ForceZ" in text
+    assert "--platform linux64,win64" in text
 
 
 def test_beside_openfast(parked, oc4_folder):
@@ -557,7 +583,7 @@ def _sea_lines(path, start):
     """
     period, step = 3600.0, 0.1
     with Runner(path) as runner:
-        series = runner.run(3 * 36000, step, {}, ["Sea.Elevation", *MOTIONS], start)
+        series = runner.run(3 * 36000, step, {}, ["Sea.Elevation", *MOTIONS], start | LINEAR)
     return np.fft.rfft(series[2 * 36000 : 3 * 36000], axis=0) / 18000, period
 
 
@@ -571,11 +597,9 @@ def _beside_the_model(exported, comparison):
     return replace(comparison, model=raos, counted=counted)
 
 
-def _gain_in_sea(found, omega, height):
-    """Channels per force (n, c, 6) with the drag of a sea of this height."""
-    table, equations = found.inside.drag, found.solved[0].equations
-    change = platform_matrix(equations.dofs, interpolate(height, table.height, table.damping))
-    return replace(equations, damping=equations.damping + change).responses(omega)[1][..., :6]
+def _gain(found, omega):
+    """Channels per force (n, c, 6)."""
+    return found.solved[0].equations.responses(omega)[1][..., :6]
 
 
 def _assert_responses(parked, lines, omega, band, column):
@@ -584,7 +608,7 @@ def _assert_responses(parked, lines, omega, band, column):
     """
     found = parked.linearised
     data = np.unique([np.argmin(np.abs(omega - w)) for w in found.result.model.hydro.omega])
-    gain = _gain_in_sea(found, omega[data], 4.0)
+    gain = _gain(found, omega[data])
     known = np.einsum("nck,nk->nc", gain, found.solved[0].waves.at(omega[data], column)[:, :6])[
         :, :6
     ]
@@ -603,4 +627,4 @@ def test_modes_that_head_seas_do_not_excite_do_not_prevent_the_check(oc4_folder,
     """Sway would need more than an hour to decay, but it is at rest by symmetry."""
     deck = oc4_folder / "input" / "oc4.fst"
     result = cli("fmu", deck, "--inputs", "sea", "--check", "--json", "-o", tmp_path / "oc4.fmu")
-    assert [check["passed"] for check in json.loads(result.out)["checks"]] == [True, True]
+    assert [check["passed"] for check in json.loads(result.out)["checks"]] == [True, True, True]

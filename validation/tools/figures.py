@@ -77,6 +77,7 @@ OF_COMMANDS = {
     "explore": (["run my_study/oc4.fowt --explore"], "explorer.html"),
     "farms": (["run validation/shared_mooring/pair.fowt"], "plan_*.png"),
     "optimisation": (["optimise tuscany"], "hulls.png"),
+    "events": (["simulate my_study/oc4_operating.fowt --case op18 --shutdown 8"], "shutdown*.png"),
     "fmu": (["fmu my_study/oc4.fowt -o oc4.fmu", "simulate oc4.fmu --duration 900"], "series.png"),
     "controller": (
         [
@@ -95,7 +96,7 @@ OF_COMMANDS = {
     "calibrate": (["calibrate my_study/oc4.fowt"], "validation_decays.png"),
 }
 # Pages whose examples save PAGE.png
-OF_PYTHON = ("state_space", "simulate", "sweep", "extending", "couple")
+OF_PYTHON = ("state_space", "simulate", "sweep", "extending", "couple", "rosco_and_moordyn")
 
 
 def draw(page: str) -> None:

@@ -22,6 +22,8 @@ UNITS = {
 }
 DISPLAY = {"rad": "deg", "rad/s": "deg/s", "rad/s2": "deg/s2", "N": "kN", "N.m": "kN.m", "W": "kW"}
 NOMINAL = {"rad": 0.1, "rad/s": 0.1, "rad/s2": 0.1, "N": 1e6, "N.m": 1e8, "W": 1e6}
+# Sizes in a basin model are those at full scale times these powers of `froude_factor`.
+FROUDE_POWERS = {"m": -2, "m/s": -1, "rad": 0, "rad/s": 1, "N": -6, "N.m": -8}
 _SI = {"m/s^2": "m/s2", "rad/s^2": "rad/s2", "N m": "N.m"}
 _CHANNELS = {
     "PtfmSurge": ("Platform.Surge", "surge"),
@@ -63,7 +65,7 @@ _CHANNELS = {
     "sea_elevation": ("Sea.Elevation", "elevation of the internal sea at the origin"),
     "in_range": (
         "Status.InRange",
-        "1: wind and motions lie in the range that the model was made for; 0: they do not",
+        "1: wind, rotor and motions lie in the range that the model was made for; 0: they do not",
     ),
 }
 _AXES = {
@@ -82,16 +84,12 @@ _FORCES = {
 _INITIAL = {"fa1": "FA1", "fa2": "FA2", "ss1": "SS1", "ss2": "SS2"}
 _INPUTS = {
     "elevation": ("Wave.Elevation", "wave elevation at the origin, advanced by Wave.TimeShift"),
-    "live_elevation": (
-        "Wave.LiveElevation",
-        "present wave elevation at the origin; the force is estimated from its history",
-    ),
     "blade_pitch": ("Rotor.BladePitch", "collective blade pitch"),
     "generator_torque": ("Generator.Torque", "torque on the generator's shaft"),
     "command_mode": ("Generator.CommandMode", "0: controller, 1: torque command, 2: power command"),
     "torque_command": ("Generator.TorqueCommand", "torque on the generator's shaft in mode 1"),
     "power_command": ("Generator.PowerCommand", "electrical power in mode 2"),
-    "wind": ("Wind.Speed", "wind speed of the whole rotor, at hub height"),
+    "wind": ("Wind.Speed", "wind speed of the whole rotor, at hub height; always 0: unconnected"),
     "wind_lateral": (
         "Wind.LateralSpeed",
         "lateral wind speed of the whole rotor and the tower, deviation from the mean",
