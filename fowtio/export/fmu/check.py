@@ -133,7 +133,9 @@ def check_releases(exported: Exported, path: Path) -> Finding:
     worst = max(errors, key=errors.__getitem__)
     text = f"largest error {100 * errors[worst]:.1f} % ({worst})"
     if not checks_drag(exported):
-        text += " at the start; comparing the decay needs drag and the inputs wave_force"
+        text += (
+            " at the start; the decay is compared only for a rigid hull with drag and wave_force"
+        )
     name = f"{path.name}: release of each initial value"
     return Finding(name=name, passed=errors[worst] <= RELEASE_TOLERANCE, text=text)
 

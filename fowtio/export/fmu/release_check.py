@@ -28,8 +28,10 @@ _CALM = ("Sea.Hs", "Swell.Hs", "Wind.TurbulenceIntensity", "Rotor.PeriodicLoads"
 
 
 def checks_drag(exported: Exported) -> bool:
-    """Return whether an FMU has quadratic drag, and the inputs with which it is checked."""
+    """Return whether an FMU has quadratic drag, and the inputs and outputs that check it."""
     linearised = exported.linearised
+    if linearised.point.system.hull is not None:
+        return False  # the velocity outputs include elastic motion, on which drag does not act
     return linearised.inside.drag is not None and "wave_force" in linearised.groups
 
 
