@@ -210,6 +210,7 @@ def _run_fmu(
             controller="none" if commands else "deck",
             wind_speeds=_operating_speeds(wind),
             model_exchange=False,
+            allow_unstable=True,
         )
         with Runner(exported.files["2.0"]) as runner:
             inputs, outputs = {"Wind.Speed": wind, **commands}, list(variables.values())

@@ -94,6 +94,7 @@ def export_fmu(
     model_exchange: bool = True,
     order: int | None = None,
     platform: str = "host",
+    allow_unstable: bool = False,
 ) -> Exported:
     """Write the model of a study as an FMU that covers its wind speeds.
 
@@ -134,6 +135,8 @@ def export_fmu(
         States to keep by balanced reduction, by default all.
     platform : str
         "host", "all", or some of linux64, win64, aarch64, darwin64 and darwin_arm, with commas.
+    allow_unstable : bool
+        Also export operating points with negative damping, as for a short transient.
 
     Raises
     ------
@@ -165,6 +168,7 @@ def export_fmu(
         wind_speeds=wind_speeds,
         moorings=moorings,
         order=order,
+        allow_unstable=allow_unstable,
     )
     log.info("comparing with the frequency-domain model")
     result, errors = linearised.result, channel_errors(linearised)

@@ -135,6 +135,7 @@ def linearise(
     wind_speeds: Sequence[float] | None = None,
     moorings: bool = True,
     order: int | None = None,
+    allow_unstable: bool = False,
 ) -> Linearised:
     """Reduce the model about one of its load cases; see `export_fmu` for arguments and errors."""
     case = _default_case(assembly.cases) if name is None else assembly.named_case(name)
@@ -150,7 +151,8 @@ def linearise(
         _check_lead_time(lead_time, LONG_SHIFT / froude_factor(assembly.model.hydro), groups)
     require_plausible(assembly_alerts(assembly), case.name)
     cases = _cases(assembly, case, groups, wind_speeds)
-    solved = _solved(assembly, cases, dynamic_lines=moorings and has_waves(case))
+    dynamic_lines = moorings and has_waves(case)
+    solved = _solved(assembly, cases, dynamic_lines, allow_unstable)
     own = cases.index(case)
     solved[own] = with_sea_headings(solved[own], headings, sea="sea" in groups)
     if len(cases) > 1:
@@ -258,7 +260,7 @@ def _cases(
 
 
 def _solved(
-    assembly: OperatingPoints, cases: Sequence[LoadCase], dynamic_lines: bool
+    assembly: OperatingPoints, cases: Sequence[LoadCase], dynamic_lines: bool, allow_unstable: bool
 ) -> list[SolvedCase]:
     """Analyse the load cases, with the lines as they are or else as quasi-static."""
     model, settings = assembly.model, fitting_settings(assembly.settings)
@@ -267,7 +269,8 @@ def _solved(
         assembly = assemble_model(model, cases, settings)
     out = []
     for result in solve_cases(replace(assembly, settings=settings), cases):
-        require_stable(result.point, result.response, result.case.name)
+        if not allow_unstable:
+            require_stable(result.point, result.response, result.case.name)
         out.append(solved_case(result, fitted_channels(result.point), result.response))
     return out
 
