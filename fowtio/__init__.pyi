@@ -37,6 +37,7 @@ from fowtio.study.study_file import load as load
 from fowtio.validation.calibration.calibrate import calibrate as calibrate
 from fowtio.validation.compare.comparison import compare as compare
 from fowtio.validation.comparison import validate as validate
+from fowtio.validation.study import validate_records as validate_records
 from model.dynamics.settings import Settings as Settings
 from model.environment.current import Current as Current
 from model.environment.sea import SeaState as SeaState

@@ -12,6 +12,10 @@ from typing import Any
 class FowtioError(Exception):
     """A problem that the user can correct. Commands print it without traceback and exit with 1."""
 
+    def __reduce__(self) -> tuple:
+        # Errors pass between processes, but subclasses are not constructed from their message.
+        return Exception.__new__, (type(self), *self.args), self.__dict__
+
 
 class FormatError(FowtioError):
     """A file does not have the expected format.

@@ -12,6 +12,7 @@ from fowtio.cli.options import (
     DECK_LIBRARIES,
     FIGURES,
     IMAGES,
+    PDF,
     examples,
     folder_option,
     option,
@@ -64,11 +65,30 @@ def compare(
     )
 
 
-@app.command(epilog=examples("validate my_study/oc4.fowt"))
+@app.command(
+    epilog=examples(
+        "validate main.fst runs --jobs 4 --pdf",
+        "validate my_study/input/oc4.fst my_study/reference/decay_heave.outb",
+        "validate my_study/oc4.fowt",
+    )
+)
 @presented
 def validate(
-    study: CASE,
+    context: typer.Context,
+    model: Annotated[Path, typer.Argument(help="study file (.fowt) or OpenFAST primary file (.fst)")],
+    records: Annotated[
+        list[Path] | None,
+        typer.Argument(help="time series, or folders of them; default: the references of the study"),
+    ] = None,
     out: Annotated[Path | None, folder_option("results/NAME_validation")] = None,
+    discard: Annotated[
+        float | None,
+        typer.Option(min=0, help="initial transient of RECORDS [s]; default: 600, at most a quarter"),
+    ] = None,
+    tolerance: Annotated[
+        float, typer.Option(min=0, help="allowed error in RECORDS [%]; the DEL has 5 more")
+    ] = 10.0,
+    jobs: Annotated[int, typer.Option(min=1, help="load cases that are compared in parallel")] = 1,
     quadratic_drag: Annotated[
         bool,
         typer.Option(
@@ -79,27 +99,35 @@ def validate(
     ] = True,
     figures: FIGURES = True,
     images: IMAGES = False,
+    pdf: PDF = False,
     strict: Annotated[
         bool,
         typer.Option("--strict", help="also exit with status 3 if the verdict is inconclusive"),
     ] = False,
 ) -> Document:
-    """Validate a study against simulations or measurements.
+    """Validate a model against simulations or measurements.
 
-    The study names time series, spectra, RAOs or decay tests. The RAOs are evaluated first. Mean,
-    standard deviation and DEL follow for the prediction of fowtio run, and then for a replay of the
-    recorded waves and wind. The verdict is pass, fail (exit status 3) or inconclusive.
+    The conditions of each record come from the input files beside it, or else from its channels,
+    and the equivalent study is written. Without RECORDS, the study names time series, spectra, RAOs
+    or decay tests. RAO, mean, standard deviation and DEL are evaluated for the prediction of
+    fowtio run, and for a replay of the recorded waves and wind. The verdict is pass, fail (exit
+    status 3) or inconclusive.
     """
     from fowtio.report.folder import write_document
     from fowtio.study.study_file import load
     from fowtio.validation.report import validation_document
-    from fowtio.validation.study import validate_study
+    from fowtio.validation.study import validate_records, validate_study
 
-    folder = output_folder(out, f"{study.stem}_validation")
-    validation = validate_study(load(study), quadratic_drag=quadratic_drag)
-    return write_document(
-        validation_document(validation, strict=strict), folder, figures=figures, images=images
-    )
+    folder = output_folder(out, f"{model.stem}_validation")
+    if records:
+        validation = validate_records(
+            model, records, folder, discard=discard, tolerance=tolerance / 100, quadratic_drag=quadratic_drag, jobs=jobs
+        )
+    else:
+        refuse_options(context, "discard tolerance", "a study gives it in table REFERENCES")
+        validation = validate_study(load(model), quadratic_drag=quadratic_drag, jobs=jobs)
+    document = validation_document(validation, strict=strict)
+    return write_document(document, folder, figures=figures, images=images, pdf=pdf)
 
 
 @app.command(

@@ -77,7 +77,7 @@ class Handover:
             return form_text(STUDY_FILE, " ".join([self.study.title, *self.obstacles]), values)
         file = EditedFile(STUDY_FILE, self.study.path, folder)
         for table in REFERENCE_TABLES:  # they name the original load cases
-            file.remove_table(table)
+            file.remove(table)
         comments = "Hours are the weights of the lifetime damage.", *self.obstacles
         return file.with_table(LOAD_CASES, rows, comments)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
@@ -213,7 +214,19 @@ def matches(pattern: str, name: str) -> bool:
     return re.fullmatch(parts, name, re.IGNORECASE) is not None
 
 
-def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[DecayReference, ...]]:
+def channel_name(line: int, **values: Any) -> ChannelName:
+    """Return a row of table CHANNELS; raise ValueError."""
+    row = ChannelName(**values)
+    if row.name == "-":
+        return row._replace(name="")
+    if ("#" in row.channel) > ("#" in row.name):
+        raise ValueError(f"# must stand in both names, but is missing in {row.name!r}")
+    if abs(row.sign) != 1:
+        raise ValueError(f"Sign is {row.sign}, expected 1 or -1")
+    return row
+
+
+def read_references(contents: Contents, channels: tuple[ChannelName, ...]) -> tuple[tuple[Reference, ...], tuple[DecayReference, ...]]:
     """References of a study; problems are added to its contents.
 
     Load cases with the spectrum "reference" receive that of their first reference.
@@ -228,16 +241,6 @@ def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[De
     tuple
         Time series and decay tests.
     """
-
-    def channel(line, **values):
-        row = ChannelName(**values)
-        if row.name == "-":
-            return row._replace(name="")
-        if ("#" in row.channel) > ("#" in row.name):
-            raise ValueError(f"# must stand in both names, but is missing in {row.name!r}")
-        if abs(row.sign) != 1:
-            raise ValueError(f"Sign is {row.sign}, expected 1 or -1")
-        return row
 
     def tolerance(case, line, **values):
         if not any(matches(case, row["case"]) for row in contents["references"]):
@@ -256,7 +259,6 @@ def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[De
     def decay(**values):
         return DecayReference(channels=channels, **values)
 
-    channels = contents.rows("channels", channel)
     compared = contents["references"] and contents.sound("references")
     tolerances = contents.rows("tolerances", tolerance) if compared else ()
     return contents.rows("references", reference), contents.rows("decays", decay)

@@ -59,7 +59,8 @@ from fowtio.study.parts import (
     read_members,
     rotor_entry,
 )
-from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, read_references
+from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, channel_name, read_references
+from fowtio.formats.series.channels import ChannelName
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.settings import DEL_METHODS, MINIMUM_COUNTS, Settings
@@ -319,6 +320,8 @@ class Study:
         Empty: the sea of the deck.
     references, decays : tuple
         Time series that `validate` compares with.
+    channels : tuple of ChannelName
+        Names, units and signs in their files.
     published : tuple
         Mode and published natural period [s].
     farm : FarmLayout or None
@@ -363,6 +366,7 @@ class Study:
     settings: Settings = field(default_factory=Settings)
     references: tuple[Reference, ...] = ()
     decays: tuple[DecayReference, ...] = ()
+    channels: tuple[ChannelName, ...] = ()
     published: tuple[tuple[str, float], ...] = ()
     limits: DesignLimits = field(default_factory=DesignLimits)
     commission: Commission = field(default_factory=Commission)
@@ -553,7 +557,8 @@ def load(path: str | Path) -> Study:
     contents = read_form(STUDY_FILE, path)
     farm = read_layout(contents)
     linearisations = _linearisations(contents)
-    references, decays = read_references(contents)
+    channels = contents.rows("channels", channel_name)
+    references, decays = read_references(contents, channels)
     cases = parse_load_cases(contents, contents["deck"])
     rotor = rotor_entry(contents, generic=bool(contents["generic_controller"]))
     geometry, members = read_geometry(contents), read_members(contents)
@@ -592,6 +597,7 @@ def load(path: str | Path) -> Study:
         settings=contents.make(Settings),
         references=references,
         decays=decays,
+        channels=channels,
         rotor=rotor,
         published=tuple((row["mode"], row["period"]) for row in contents["published"]),
         limits=contents.make(DesignLimits),

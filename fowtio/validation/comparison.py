@@ -11,7 +11,7 @@ import numpy as np
 from scipy.special import stdtrit
 from scipy.stats import kurtosis
 
-from fowtio.alerts import PASS, concerning, has_errors
+from fowtio.alerts import PASS, WARNING, Alert, concerning, has_errors
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import OperatingPoints, as_assembly
 from fowtio.analysis.model import Model
@@ -25,7 +25,9 @@ from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import entry_point, log
-from fowtio.results.checks import loads_alerts
+from fowtio.results.checks import assembly_alerts, loads_alerts
+from fowtio.validation.explanation import differences
+from fowtio.validation.regular import model_raos, regular_figures, regular_frequency
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import mean_error
 from fowtio.validation.evaluation import (
@@ -40,9 +42,10 @@ from fowtio.validation.reference.records import LIMIT, Records, reference_record
 from fowtio.validation.reference.rotor_wind import recorded_winds
 from fowtio.validation.reference.solver_raos import is_solver_file, solver_columns
 from fowtio.validation.reference.wind_field import SAME, start_in_field
-from fowtio.validation.replay.record_checks import DOUBT, check_constant, check_records
+from fowtio.validation.replay.record_checks import HINT, check_constant, check_records
 from fowtio.validation.replay.responses import (
     Replay,
+    ReplayError,
     replay_simulated,
     replay_waves,
     respond_with_quadratic_drag,
@@ -52,6 +55,8 @@ from fowtio.validation.replay.transfer import EXCITED, TransferModel, slowest_pe
 from fowtio.validation.results import (
     MEAN,
     NAN,
+    REGULAR,
+    RegularValidation,
     SPECTRA,
     STATISTICS,
     WAVES,
@@ -146,7 +151,9 @@ def validate(
         reason = "the prediction has an error alert"
         found = replace(found, channels=tuple(unable_to_pass(c, reason) for c in found.channels))
     found = _reconciled(found)
-    return replace(found, alerts=alerts, tables=channel_tables(found))
+    of_model = concerning(assembly_alerts(assembly), [reference.case])
+    found = replace(found, differences=differences(found, prediction, [*of_model, *alerts]))
+    return replace(found, alerts=(*found.alerts, *alerts), tables=channel_tables(found))
 
 
 def _reconciled(comparison: Validation) -> Validation:
@@ -159,7 +166,7 @@ def _reconciled(comparison: Validation) -> Validation:
         for c in comparison.channels
     )
     passing = {c.name for c in channels if c.verdict == PASS}
-    findings = (f for f in comparison.findings if f.severity != DOUBT or f.subject not in passing)
+    findings = (f for f in comparison.findings if f.severity != HINT or f.subject not in passing)
     return replace(comparison, channels=channels, findings=tuple(findings))
 
 
@@ -170,22 +177,54 @@ def _compare_records(
     unknown = _lacks_waves(prediction, records)
     if not unknown and not is_excited(prediction, records):
         return _compare_means(prediction, reference, records)
+    if omega := regular_frequency(prediction, records):
+        return _compare_regular(prediction, reference, records, omega)
     needed = FEWEST * _shortest_segment(prediction, records)
     if unknown:
         text = (
             "without the wave elevation there are no RAOs and no replay, and sea state, signs and"
             " scale are not checked"
         )
-        limit = ChannelFinding(LIMIT, WAVE, text)
-    elif records.duration < needed:
+        return _compare_statistics(prediction, reference, records, WAVE, text)
+    if records.duration < needed:
         text = f"{records.duration:.0f} s remain, but RAOs and a replay need {needed:.0f} s"
-        limit = ChannelFinding(LIMIT, "record length", text)
-    else:
+        return _compare_statistics(prediction, reference, records, "record length", text)
+    try:
         return _compare_spectra(prediction, reference, records, quadratic_drag)
-    records = replace(records, findings=(*records.findings, limit))
+    except ReplayError as error:
+        if len(records.files) > 1:
+            raise  # the other seeds can still be replayed
+        text = f"only the prediction is compared, because {error}".rstrip(".")
+        message = f"In load case {reference.case!r}, {text}."
+        alert = Alert(severity=WARNING, code="no_replay", message=message, states=(reference.case,))
+        comparison = _compare_statistics(prediction, reference, records, "replay", text)
+        return replace(comparison, alerts=(alert,))
+
+
+def _compare_statistics(
+    prediction: LoadCaseResult, reference: Reference, records: Records, subject: str, limit: str
+) -> Validation:
+    """Compare the prediction alone; `limit` says what prevents a replay."""
+    records = replace(records, findings=(*records.findings, ChannelFinding(LIMIT, subject, limit)))
     errors = _prediction_errors(prediction, records)
     figures = {"prediction": errors, **sampling_figures(prediction, records)}
     return Validation(**_evaluated(STATISTICS, prediction, reference, records, errors, figures))
+
+
+def _compare_regular(
+    prediction: LoadCaseResult, reference: Reference, records: Records, omega: float
+) -> RegularValidation:
+    errors = _prediction_errors(prediction, records)
+    recorded, of_wave = regular_figures(prediction, records, omega)
+    sampling = sampling_figures(prediction, records)
+    figures = {"prediction": errors, "mean_interval": sampling["mean_interval"], **of_wave}
+    return RegularValidation(
+        **_evaluated(REGULAR, prediction, reference, records, errors, figures),
+        wave_omega=omega,
+        recorded_raos=recorded,
+        omega=prediction.omega,
+        model_raos=model_raos(prediction, records.names),
+    )
 
 
 def _shortest_segment(prediction: LoadCaseResult, records: Records) -> float:
@@ -389,9 +428,15 @@ def _evaluated(
         model_std = NAN if kind == MEAN else predicted.std[predicted.index(name)]
         own = _mean_errors(source.select([name]).mean[0] - datum, mean - datum, std, model_std)
         fields[name] = asdict(own) | {"prediction": own}
-    small, differences = negligible_quantities(
+    small, small_differences = negligible_quantities(
         prediction, reference, {n: f["prediction"] for n, f in fields.items()}
     )
+
+    excluded = {(name, "std") for name in fields if reference.tolerance_of(name).std is None}
+    inactive = () if kind == MEAN else check_constant(predicted, records, small | excluded)
+    for finding in inactive:  # these channels move only in the model
+        at_rest = fields[finding.subject]
+        at_rest["prediction"] = replace(at_rest["prediction"], std_error=np.inf)
 
     def channel(name: str, kind: str) -> ChannelComparison:
         found = ChannelComparison(
@@ -401,10 +446,8 @@ def _evaluated(
             tolerance=reference.tolerance_of(name),
             **fields[name],
         )
-        return with_checks(found, kind, reference, small, differences[name])
+        return with_checks(found, kind, reference, small, small_differences[name])
 
-    excluded = {(name, "std") for name in fields if reference.tolerance_of(name).std is None}
-    inactive = () if kind == MEAN else check_constant(predicted, records, small | excluded)
     shared = (
         "files",
         "description",

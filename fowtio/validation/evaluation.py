@@ -25,7 +25,7 @@ from fowtio.validation.criteria import (
 from fowtio.validation.reference.counting import SampleStatistics
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import uniform_spectra
-from fowtio.validation.results import SPECTRA, TABLE, WAVES, ChannelComparison, ChannelErrors
+from fowtio.validation.results import REGULAR, SPECTRA, TABLE, WAVES, ChannelComparison, ChannelErrors
 from model.loads.statistics import ESTIMATES, Statistics
 from model.timeseries.errors import deviation_interval, seen_by_record
 from model.timeseries.sampling import half_width, ratio
@@ -123,7 +123,7 @@ def with_checks(
     """
     has_mean = reference.zero != MEAN_REMOVED or channel.name in NEVER_ZEROED
     stages: dict[str, Iterable[tuple[str, float, float]]] = {}
-    if kind in (WAVES, TABLE):
+    if kind in (WAVES, REGULAR, TABLE):
         stages[RAO] = [("rao", channel.rao_error, channel.rao_uncertainty)]
     stages[PREDICTION] = _predicted(channel)
     if kind in (WAVES, SPECTRA):

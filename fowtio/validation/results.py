@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, fields
+from pathlib import Path
 from typing import NamedTuple
 
 import numpy as np
 
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, Alert
+from fowtio.errors import FowtioError
 from fowtio.formats.series.channels import ERROR, ChannelFinding, FileChannel
 from fowtio.formats.series.spectra import FrequencyTable
 from fowtio.report.table import Table
@@ -19,6 +21,7 @@ from model.describe import brief_repr, internal, quantity, reported
 from model.timeseries.estimation import Estimate
 
 WAVES, SPECTRA, STATISTICS, MEAN, TABLE = "waves", "spectra", "statistics", "mean", "table"
+REGULAR = "regular"
 NAN = float("nan")
 _UNIT = "unit of the channel"
 
@@ -35,6 +38,38 @@ class Case(NamedTuple):
     def has_errors(self) -> bool:
         """Whether the reference data have an error."""
         return any(finding.severity == ERROR for finding in self.findings)
+
+
+@dataclass(frozen=True)
+class NotCompared:
+    """Records that could not be compared with the model, and the error that prevented it."""
+
+    files: tuple[Path, ...]
+    error: FowtioError
+
+    def __str__(self) -> str:
+        reason = str(self.error).removeprefix(f"{self.files[0]}: ").rstrip(".")
+        return f"{', '.join(map(str, self.files))}: {reason}."
+
+
+@dataclass(frozen=True, kw_only=True)
+class Difference:
+    """The worst check of a channel that exceeds its tolerance, with the evidence on its cause.
+
+    Attributes
+    ----------
+    band : (float, float) or None
+        The narrowest range of frequencies with two thirds of the difference [Hz].
+    evidence : str
+        What the spectra and the replay show.
+    omissions : tuple of str
+        What the model leaves out that affects this channel at these frequencies.
+    """
+
+    check: Check
+    band: tuple[float, float] | None = quantity("Hz")
+    evidence: str
+    omissions: tuple[str, ...]
 
 
 def verdict_of(cases: Sequence[Case]) -> str:
@@ -232,7 +267,7 @@ class Validation:
     ----------
     kind : str
         WAVES (one long-crested sea), SPECTRA (wind or several headings), STATISTICS (no replay),
-        MEAN (no waves or turbulence) or TABLE (spectra or RAOs).
+        REGULAR (one regular wave), MEAN (no waves or turbulence) or TABLE (spectra or RAOs).
     channels, constant : tuple of ChannelComparison
         Channels that vary in the reference, and those of which only the mean is compared.
     description, origins
@@ -251,6 +286,8 @@ class Validation:
         Reference period of the predicted extremes [s].
     alerts : tuple of Alert
         Errors and warnings about the predicted response.
+    differences : tuple of Difference
+        The channels beyond their tolerances.
     tables : tuple of Table
         Errors by channel, those of the RAOs first.
     """
@@ -272,6 +309,7 @@ class Validation:
     findings: tuple[ChannelFinding, ...]
     prediction_duration: float
     alerts: tuple[Alert, ...] = ()
+    differences: tuple[Difference, ...] = ()
     tables: tuple[Table, ...] = ()
 
     __repr__ = brief_repr
@@ -318,6 +356,21 @@ class TableValidation(Validation):
     table: FrequencyTable
     omega: np.ndarray
     curves: dict[str, np.ndarray]
+
+    __repr__ = brief_repr
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RegularValidation(Validation):
+    """A comparison in a regular wave of the frequency `wave_omega` [rad/s].
+
+    `recorded_raos` (c,) are the magnitudes there, and `model_raos` (n, c) those at `omega` (n,).
+    """
+
+    wave_omega: float
+    recorded_raos: np.ndarray
+    omega: np.ndarray
+    model_raos: np.ndarray
 
     __repr__ = brief_repr
 

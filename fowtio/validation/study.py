@@ -6,12 +6,24 @@ from collections import Counter
 from dataclasses import dataclass, replace
 from math import inf
 from typing import TypeVar
+from collections.abc import Sequence
+from functools import partial
+from pathlib import Path
 
 from fowtio.alerts import PASS, Alert, by_severity, concerning, require_plausible
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.errors import CaseError, Problem
 from fowtio.results.checks import assembly_alerts
-from fowtio.study.building.operating_points import assemble_study
+from fowtio.study.building.model import build
+from fowtio.alerts import INCONCLUSIVE, WARNING
+from fowtio.analysis.load_case_points import assemble_model
+from fowtio.errors import FormatError, FowtioError
+from fowtio.parallel import workers
+from fowtio.progress import entry_point
+from fowtio.study.study_file import load
+from fowtio.validation.inference.study import InferredCase, infer_study
+from fowtio.validation.replay.responses import ReplayError
+from fowtio.validation.results import NotCompared
 from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Reference
 from fowtio.study.study_file import Study
 from fowtio.validation.comparison import validate
@@ -21,16 +33,29 @@ from fowtio.validation.results import Case, Validation, verdict_of
 from fowtio.validation.tables import channel_tables
 from model.describe import brief_repr
 
+Outcome = Validation | DecayComparison | NotCompared
 Row = TypeVar("Row", Reference, DecayReference)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class StudyValidation:
-    """A study against all of its references."""
+    """A study against all of its references.
+
+    Attributes
+    ----------
+    comparisons, decays : tuple
+        Of each load case and decay test.
+    not_compared : tuple of NotCompared
+        Records that cannot be read or solved.
+    inferred : tuple of InferredCase
+        The load cases with the origins of their conditions, if they were taken from the records.
+    """
 
     assembly: OperatingPoints
     comparisons: tuple[Validation, ...]
     decays: tuple[DecayComparison, ...] = ()
+    not_compared: tuple[NotCompared, ...] = ()
+    inferred: tuple[InferredCase, ...] = ()
 
     __repr__ = brief_repr
 
@@ -54,7 +79,8 @@ class StudyValidation:
     @property
     def verdict(self) -> str:
         """The verdict on the validation cases: "pass", "fail" or "inconclusive"."""
-        return verdict_of(self.cases())
+        verdict = verdict_of(self.cases())
+        return INCONCLUSIVE if verdict == PASS and self.not_compared else verdict
 
     @property
     def passed(self) -> bool:
@@ -65,36 +91,145 @@ class StudyValidation:
     def alerts(self) -> tuple[Alert, ...]:
         """Warnings about the model in the compared load cases."""
         alerts = concerning(assembly_alerts(self.assembly), (c.case for c in self.comparisons))
-        return tuple(by_severity([*alerts, *(a for c in self.comparisons for a in c.alerts)]))
+        left_out = (
+            Alert(severity=WARNING, code="not_compared", message=f"Not compared: {records}")
+            for records in self.not_compared
+        )
+        of_cases = (alert for comparison in self.comparisons for alert in comparison.alerts)
+        return tuple(by_severity([*left_out, *alerts, *of_cases]))
 
 
-def validate_study(study: Study, *, quadratic_drag: bool = True) -> StudyValidation:
-    """Compare a study with all references that it names.
+@entry_point
+def validate_records(
+    model: str | Path,
+    records: str | Path | Sequence[str | Path],
+    folder: str | Path,
+    *,
+    discard: float | None = None,
+    tolerance: float = Reference.tolerance,
+    quadratic_drag: bool = True,
+    jobs: int = 1,
+) -> StudyValidation:
+    """Compare a deck or study with time series, each in its own conditions.
+
+    The conditions come from the input files beside a record, and otherwise from its channels. Seeds
+    of one condition form one load case.
 
     Parameters
     ----------
+    model : path
+        Deck (.fst) or study (.fowt). Its load cases and references are not used.
+    records : path or sequence of path
+        Files, patterns with *, or folders.
+    folder : path
+        Receives the equivalent study file.
+    discard : float, optional
+        Initial transient [s]; by default the first 600 s of a run, but at most a quarter.
+    tolerance : float
+        Allowed relative error of RAO, mean and σ.
     quadratic_drag : bool
         Also solve every wave record with quadratic drag.
+    jobs : int
+        Number of processes that compare load cases.
+
+    Raises
+    ------
+    FowtioError
+        The model cannot be built, or no record can be compared.
+
+    Examples
+    --------
+    >>> records = "my_study/reference/decay_*.outb"
+    >>> fowtio.validate_records("my_study/input/oc4.fst", records, "decays").verdict
+    """
+    paths = [records] if isinstance(records, str | Path) else records
+    inferred = infer_study(load(model), paths, Path(folder), discard=discard, tolerance=tolerance)
+    validation = validate_study(inferred.study, quadratic_drag=quadratic_drag, jobs=jobs)
+    not_compared = (*inferred.not_compared, *validation.not_compared)
+    return replace(validation, inferred=inferred.cases, not_compared=not_compared)
+
+
+def validate_study(study: Study, *, quadratic_drag: bool = True, jobs: int = 1) -> StudyValidation:
+    """Compare a study with all references that it names; see `validate_records`.
 
     Raises
     ------
     CaseError, ModelError, FormatError
-        The study names no reference, cannot be built, or a reference cannot be compared.
+        The study names no reference, cannot be built, or none of its references can be compared.
     """
     study.require_one_floater()
-    if not study.references and not study.decays:
-        text = "the study names no reference time series (table REFERENCES)"
+    rows = [with_use(reference, study) for reference in study.references]
+    decays = [with_use(decay, study) for decay in study.decays]
+    if not rows and not decays:
+        text = (
+            "the study names no reference time series (table REFERENCES); give files or folders of"
+            " records after it"
+        )
         raise CaseError([Problem(text, study.path)])
-    assembly = assemble_study(study)
-    for reference in study.references:
-        check_recorded_sea(assembly.model, assembly.named_case(reference.case), reference)
-    require_plausible(assembly_alerts(assembly))
-    comparisons = tuple(
-        validate(assembly, with_use(reference, study), quadratic_drag=quadratic_drag)
-        for reference in study.references
+    assembly, errors = _assembled(study)
+    require_plausible(alert for alert in assembly_alerts(assembly) if not alert.states)
+    outcomes: list[Outcome] = [NotCompared(r.files, errors[r.case]) for r in rows if r.case in errors]
+    pieces: list[tuple[OperatingPoints, Reference | DecayReference]] = [
+        (assembly.with_cases([assembly.named_case(row.case)]), row)
+        for row in rows
+        if row.case not in errors
+    ]
+    pieces += [(assembly, decay) for decay in decays]
+    sizes = [len(row.files) for _, row in pieces]
+    with workers(min(jobs, max(len(pieces), 1))) as run:
+        compare = partial(_compare_row, quadratic_drag=quadratic_drag)
+        for of_row in run(compare, pieces, message="%d of %d records compared", sizes=sizes):
+            outcomes += of_row
+    not_compared = tuple(outcome for outcome in outcomes if isinstance(outcome, NotCompared))
+    if len(not_compared) == len(outcomes):
+        raise not_compared[0].error
+    return StudyValidation(
+        assembly=assembly,
+        comparisons=tuple(outcome for outcome in outcomes if isinstance(outcome, Validation)),
+        decays=tuple(outcome for outcome in outcomes if isinstance(outcome, DecayComparison)),
+        not_compared=not_compared,
     )
-    decays = tuple(compare_decay(assembly, with_use(d, study)) for d in study.decays)
-    return StudyValidation(assembly=assembly, comparisons=comparisons, decays=decays)
+
+
+def _assembled(study: Study) -> tuple[OperatingPoints, dict[str, FowtioError]]:
+    """Return the load cases that have an operating point, and the errors of the others by name."""
+    model = build(study)
+    assert model.source is not None
+    assembly, errors = assemble_model(model, (), study.settings), {}
+    for case in model.source.load_cases:
+        try:
+            assembly = assembly.with_cases([*assembly.cases, case])
+        except FowtioError as error:
+            errors[case.name] = error
+    return assembly, errors
+
+
+def _compare_row(
+    piece: tuple[OperatingPoints, Reference | DecayReference], quadratic_drag: bool
+) -> list[Outcome]:
+    """Compare a row of the study, without those seeds that cannot be read or replayed."""
+    assembly, row = piece
+    try:
+        if isinstance(row, DecayReference):
+            return [compare_decay(assembly, row)]
+        check_recorded_sea(assembly.model, assembly.named_case(row.case), row)
+        require_plausible(assembly_alerts(assembly))
+        return [validate(assembly, row, quadratic_drag=quadratic_drag)]
+    except FowtioError as error:
+        seed = _faulty_seed(error, row.files)
+        if seed is None or isinstance(row, DecayReference) or len(row.files) == 1:
+            return [NotCompared(row.files, error)]
+        files, fields = (paths[:seed] + paths[seed + 1 :] for paths in (row.files, row.wind_fields))
+        others = assembly, replace(row, files=files, wind_fields=fields)
+        return [NotCompared((row.files[seed],), error), *_compare_row(others, quadratic_drag)]
+
+
+def _faulty_seed(error: FowtioError, files: tuple[Path, ...]) -> int | None:
+    if isinstance(error, ReplayError):
+        return error.record
+    if isinstance(error, FormatError) and error.path in files:
+        return files.index(error.path)
+    return None
 
 
 def with_use(reference: Row, study: Study) -> Row:

@@ -338,6 +338,34 @@ def read_deck(path: str | Path) -> Deck:
     )
 
 
+def read_deck_sea(path: Path) -> DeckSea:
+    """Return the waves and the current of a deck, whose other modules need not be readable.
+
+    Raises
+    ------
+    FormatError
+        The file with the waves cannot be read.
+    """
+    primary = read_input(path, PRIMARY)
+    if primary.integer("CompSeaSt", 0) == 1:
+        sea = read_seastate(primary.file("SeaStFile"))
+    elif (of_hydrodyn := _water_modules(primary)[1]) is not None:
+        sea = of_hydrodyn
+    else:
+        raise primary.error("CompHydro", "a deck with waves")
+    if not sea.interaction:
+        return sea
+    return on_current(sea, _water(primary, sea)[0], primary.positive("Gravity"))
+
+
+def read_deck_condition(path: Path) -> Condition:
+    """Return `Deck.condition` from the files of ElastoDyn and ServoDyn; raise FormatError."""
+    primary = read_input(path, PRIMARY)
+    elastodyn = read_input(primary.file("EDFile"), ELASTODYN_MAIN)
+    servodyn = read_servodyn(primary.file("ServoFile")) if primary.integer("CompServo", 0) else None
+    return read_condition(elastodyn, servodyn, primary.number("TMax", 0.0))
+
+
 def _misplaced(primary: Path, elastodyn: Path, tower: Path) -> Iterator[Problem]:
     """Check the order in the files whose input names OpenFAST ignores."""
     for path, layout in ((primary, PRIMARY), (elastodyn, ELASTODYN_MAIN), (tower, TOWER)):

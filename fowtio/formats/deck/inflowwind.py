@@ -57,6 +57,11 @@ class InflowWind:
     field: Path | None
     input: InputFile
 
+    @property
+    def heading(self) -> float:
+        """The angle by which the wind of its files is turned, counter-clockwise [rad]."""
+        return _heading(self.input)
+
     def at_hub(self, height: float, duration: float) -> HubWind:
         """Return the wind at a height [m] during a run [s]; raise FormatError for its files."""
         return _KINDS[self.input.integer("WindType")][1](self.input, height, duration)

@@ -140,12 +140,20 @@ def _read_file(written, folder: Path) -> Path:
 
 
 def _read_files(written, folder: Path) -> tuple[Path, ...]:
-    paths = texts.find_paths(folder, str(written))
-    if not paths:
-        raise ValueError(f"no file matches in {folder}")
-    return paths
+    files: list[Path] = []
+    for pattern in str(written).split(FILE_SEPARATOR):
+        paths = texts.find_paths(folder, pattern)
+        if not paths:
+            raise ValueError(f"no file matches {pattern.strip()} in {folder}")
+        files += paths
+    return tuple(files)
 
 
+def _write_files(files: str | Sequence[Path]) -> str:
+    return files if isinstance(files, str) else FILE_SEPARATOR.join(f.as_posix() for f in files)
+
+
+FILE_SEPARATOR = "; "
 LENGTH = number("m", above=0)
 TEXT = Kind(expected="text", read=lambda written, folder: str(written))
 WORDS = Kind(
@@ -155,7 +163,8 @@ FLAG = Kind(expected="True or False", read=_read_flag)
 FILE = Kind(
     expected="an existing file", read=_read_file, write=lambda path: path.as_posix(), path=True
 )
-FILES = Kind(expected="existing files, by a name or a pattern with *", read=_read_files, path=True)
+FILES = Kind(
+    expected='existing files, by a name, a pattern with *, or a list "a; b"', read=_read_files, write=_write_files, path=True)
 
 
 def numbers(unit: str = "") -> Kind:

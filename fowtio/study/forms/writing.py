@@ -8,7 +8,8 @@ from typing import Any
 
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import TOKEN, is_rule, unquote
-from fowtio.formats.text import read_lines
+from fowtio.formats.text import is_number, read_lines
+from fowtio.study.forms.kinds import FILE_SEPARATOR
 from fowtio.study.forms.form import Contents, Form, FormTable, Value, scan, split_table
 
 
@@ -27,7 +28,11 @@ def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
     str
         Reading it gives the values to 15 digits.
     """
-    lines = [_rule(form.title), title]
+    return "\n".join([_rule(form.title), title, *_sections(form, values), f"END of {form.what}", ""])
+
+
+def _sections(form: Form, values: Mapping[str, Any]) -> list[str]:
+    lines = []
     for section, items in form.sections.items():
         chosen = [item for item in items if item.key in values]
         if chosen and isinstance(chosen[0], Value):
@@ -39,7 +44,7 @@ def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
                 text = _written(item, values[item.key], "DEFAULT", quote=True)
                 unit = f" ({item.kind.unit})" if item.kind.unit else ""
                 lines.append(f"{text:<12} {item.name:<14} - {item.help}{unit}")
-    return "\n".join([*lines, f"END of {form.what}", ""])
+    return lines
 
 
 class EditedFile:
@@ -48,11 +53,14 @@ class EditedFile:
     def __init__(self, form: Form, path: Path, folder: Path):
         self._lines, contents = list(read_lines(path)), Contents(path, "")
         self._given, origin = scan(form, self._lines, contents), relative_path(path.parent, folder)
+        self._form = form
         self._removed: set[int] = set()
 
         def move(value: Value, line: int, index: int, text: str) -> None:
-            if value.kind.path and text.lower() not in (*contents.blank, *value.kind.options):
-                self._set(line, index, f'"{(origin / text).as_posix()}"')
+            is_word = text.lower() in (*contents.blank, *value.kind.options)
+            if value.kind.path and not is_word and not is_number(text):
+                paths = ((origin / name.strip()).as_posix() for name in text.split(FILE_SEPARATOR))
+                self._set(line, index, f'"{FILE_SEPARATOR.join(paths)}"')
 
         for name, (line, written) in self._given.items():
             item = form.items()[name]
@@ -77,9 +85,17 @@ class EditedFile:
             end = list(TOKEN.finditer(old.split("!")[0]))[: len(header)][-1].end()
             self._lines[line - 1] = f"{old[:end]}  {text}{old[end:]}"
 
-    def remove_table(self, table: FormTable) -> None:
-        """Leave a table out of the text, if the file has it."""
-        self._removed.update(self._span(table))
+    def remove(self, item: FormTable | Value) -> None:
+        """Leave a table or a value out of the text, if the file has it."""
+        if isinstance(item, FormTable):
+            self._removed.update(self._span(item))
+        elif item.name.lower() in self._given:
+            self._removed.add(self._given[item.name.lower()][0])
+
+    def with_values(self, values: Mapping[str, Any]) -> str:
+        """Return the text with further values and tables below the title; see `form_text`."""
+        kept = [text for k, text in enumerate(self._lines, 1) if k not in self._removed]
+        return "\n".join([*kept[:2], *_sections(self._form, values), "-" * 80, *kept[2:], ""])
 
     def with_table(self, table: FormTable, rows: Sequence[Mapping], comments: Sequence[str]) -> str:
         """Return the text with a table replaced, or added below the title."""
@@ -125,7 +141,7 @@ def _written(item: Value, value: Any, blank: str, *, quote: bool) -> str:
     """Text of a value, in quotation marks where they are needed."""
     text = blank if value is None else item.kind.write(value)
     bare = not isinstance(value, (str, tuple)) and not (quote and value is None)
-    return text if " " not in text and (bare or not quote) else f'"{text}"'
+    return text if not {" ", ","} & set(text) and (bare or not quote) else f'"{text}"'
 
 
 def _table(table: FormTable, rows: Sequence[Mapping[str, Any]]) -> list[str]:

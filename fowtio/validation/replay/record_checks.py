@@ -1,8 +1,13 @@
-"""Checks of the reference data: signs, units, time axes, wave channels."""
+"""Checks of the reference data: signs, units, time axes, wave channels.
+
+A difference is as likely to come from the model. The reference has an error only if a correction
+fits the quantity and makes the channel agree.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 import numpy as np
 from scipy.integrate import trapezoid
@@ -18,23 +23,28 @@ from model.loads.statistics import Statistics
 from model.timeseries.errors import deviation_interval
 from model.timeseries.estimation import Estimate, estimate
 
-FACTORS = {
-    180 / np.pi: "degrees taken for radians",
-    np.pi / 180: "radians taken for degrees",
-    1e3: "a factor of 1000 (kN for N?)",
-    1e-3: "a factor of 1/1000 (N for kN?)",
-    9.81: "multiples of g taken for m/s² (or the reverse)",
-    1 / 9.81: "m/s² taken for multiples of g",
-    1e6: "a factor of a million (MN for N?)",
-    1e-6: "a factor of a millionth (N for MN?)",
-    3.28: "feet taken for metres",
-    1 / 3.28: "metres taken for feet",
+_ANGLE = {180 / np.pi: "degrees taken for radians", np.pi / 180: "radians taken for degrees"}
+_PREFIX = {
+    1e3: "a factor of 1000 (a unit prefix)",
+    1e-3: "a factor of 1/1000 (a unit prefix)",
+    1e6: "a factor of a million (a unit prefix)",
+    1e-6: "a factor of a millionth (a unit prefix)",
 }
-DOUBT = "hint"  # severity of a finding that may explain why a channel does not pass
+UNIT_MISTAKES = {  # by the SI unit of the channel and the factor that they cause
+    "m": {**_PREFIX, 3.28: "feet taken for metres", 1 / 3.28: "metres taken for feet"},
+    "rad": _ANGLE,
+    "rad/s": {**_ANGLE, 30 / np.pi: "rpm taken for rad/s", np.pi / 30: "rad/s taken for rpm"},
+    "m/s^2": {9.81: "m/s² taken for multiples of g", 1 / 9.81: "multiples of g taken for m/s²"},
+    **dict.fromkeys(("N", "N m", "W"), _PREFIX),
+}
+HINT = "hint"  # severity of an observation that may explain why a channel does not pass
+AGREES = 0.8  # correlation with the model's response to the waves that a correction must give
+SAME_SIZE = 0.25  # relative difference in size and mean that may remain after a correction
 SHIFTS = np.arange(-400.0, 400.1, 0.2)  # s, of the time axis
 DISTANCES = np.arange(-300.0, 300.25, 0.5)  # m, of the wave channel along the waves
 RESOLVED = 0.8  # expected coherence below which the window distorts the phase and size of an RAO
 SEA_ERROR = 0.1  # allowed in wave height and period, or three standard errors if that is more
+COHERENT = 0.6  # a record that follows its waves this closely belongs to them, whatever the model
 BETTER = 0.03  # gain in agreement from which a shift counts
 
 
@@ -51,35 +61,65 @@ def check_records(
             for n, a, b in zip(records.names, coherent, of_waves + of_wind, strict=True)
             if a > b / 6 and (n, "std") not in small
         ]
-        findings += [*_sea(model, records), *_agreement(model, records, by_waves)]
+        findings += _sea(model, records)
+        if by_waves:
+            findings += _agreement(model, records, by_waves)
     return tuple(dict.fromkeys(findings))
 
 
 def _repeated(records: Records) -> list[ChannelFinding]:
-    """Records with the waves of an earlier one."""
+    """Records that repeat an earlier one. Seeds of the wind may share their waves."""
     names = [file_name(f) for f in records.files]
     return [
         ChannelFinding(ERROR, names[i], f"the same waves as {names[j]}: not an independent record")
-        for i, a in enumerate(records.waves)
-        for j, b in enumerate(records.waves[:i])
-        if np.ptp(a) > 0 and np.array_equal(a, b)
+        for i, a in enumerate(records.channels)
+        for j, b in enumerate(records.channels[:i])
+        if np.array_equal(a, b)
     ]
 
 
 def check_constant(
     predicted: Statistics, records: Records, small: set[tuple[str, str]]
 ) -> tuple[ChannelFinding, ...]:
-    """Return an error for each channel that is constant in the reference but not in the model."""
-    out = []
-    for name, _, std, _ in records.at_rest:  # a controller may hold pitch or torque for an hour
-        expected, unit = predicted.std[k := predicted.index(name)], predicted.units[k]
-        if (name, "std") not in small and expected > 2 * std and name not in ROTOR_CHANNELS:
-            reason = _factor(std / expected, 0.3)
-            text = f"σ is {std:.3g} {unit} in the reference but {expected:.3g} {unit} in the model"
-            out.append(
-                ChannelFinding(ERROR, name, f"{text}: {reason or 'is the sensor or DOF active?'}")
-            )
-    return tuple(out)
+    """Return a finding for each channel that is constant in the reference but not in the model."""
+    findings = []
+    for name, mean, std, datum in records.at_rest:
+        k = predicted.index(name)
+        expected, unit = predicted.std[k], predicted.units[k]
+        # A controller may hold pitch or torque for an hour.
+        if (name, "std") in small or expected <= 2 * std or name in ROTOR_CHANNELS:
+            continue
+        text = f"σ is {std:.3g} {unit} in the reference but {expected:.3g} {unit} in the model"
+        channel = _Channel(name, unit, predicted.mean[k] - datum, expected)
+        if mistake := channel.mistake(std / expected, mean - datum):
+            findings.append(ChannelFinding(ERROR, name, f"{text}: {mistake}"))
+        else:
+            hint = f"Its {text}; its sensor or degree of freedom may be inactive."
+            findings.append(ChannelFinding(HINT, name, hint))
+    return tuple(findings)
+
+
+class _Channel(NamedTuple):
+    """A channel of the model in SI units; its mean counts from the zero of the records."""
+
+    name: str
+    unit: str
+    mean: float
+    std: float
+
+    def mistake(self, ratio: float, recorded_mean: float) -> str:
+        """Return the wrong sign or unit that explains a signed ratio of sizes, and the mean."""
+        # The inertia of a line can reverse its dynamic tension, but never the tension itself.
+        if ratio < 0 and self.name.startswith(("T[", "T_a[")) and recorded_mean > -self.std:
+            return ""
+        for size, unit_mistake in {1.0: "", **UNIT_MISTAKES.get(self.unit, {})}.items():
+            factor = np.copysign(size, ratio)
+            remaining = abs(recorded_mean / factor - self.mean)
+            allowed = max(SAME_SIZE * abs(self.mean), self.std, abs(recorded_mean - self.mean) / 2)
+            if abs(ratio / factor - 1) < SAME_SIZE and remaining <= allowed:
+                sign_mistake = "wrong sign" if ratio < 0 else ""
+                return " and ".join(filter(None, (sign_mistake, unit_mistake)))
+        return ""
 
 
 def _sea(model: TransferModel, records: Records) -> list[ChannelFinding]:
@@ -130,58 +170,47 @@ def _agreement(
     ]
     files = [file_name(f) for f in records.files]
     out = [f for file, a in zip(files, aligned, strict=True) if (f := a.finding(file))]
-    usable = {file: a for file, a in zip(files, aligned, strict=True) if a.belongs}
+    usable = [j for j, alignment in enumerate(aligned) if alignment.belongs]
     if not usable:
         return out
-    score, size, fraction = (
-        np.median([getattr(a, name) for a in usable.values()], axis=0)
+    scores, sizes, fractions = (
+        np.array([getattr(aligned[j], name) for j in usable])
         for name in ("score", "size", "fraction")
     )
-    if np.all(score < -0.5):
+    means = np.array([records.cut_channels[j].mean(axis=0) - records.datum for j in usable])
+    is_telling = (np.median(fractions, axis=0) > 0.3) & np.isin(records.names, by_waves)
+    if is_telling.sum() > 1 and np.all(np.median(scores, axis=0)[is_telling] < -0.5):
         text = "wrong sign: every channel is reversed; the wave elevation has the other sign"
         return [*out, ChannelFinding(ERROR, WAVE, text)]
-    for k, name in enumerate(records.names):
-        if fraction[k] <= 0.3 or name not in by_waves:
-            continue
-        reversed_in = [f for f, a in usable.items() if a.score[k] < -0.5]
-        if reversed_in:
-            out.append(_wrong_sign(name, reversed_in, len(usable), score[k]))
-        elif score[k] < 0.5:
-            text = f"its phase to the waves differs from the model's (correlation {score[k]:.2f})"
-            out.append(ChannelFinding(DOUBT, name, text))
-        out += _size(name, float(size[k]))
-        out += [
-            ChannelFinding(
-                ERROR, name, f"in {f} {a.size[k] / size[k]:.3g} times the size of the other records"
-            )
-            for f, a in usable.items()
-            if not 0.5 < a.size[k] / size[k] < 2
-        ]
+    predicted = model.prediction.statistics.select(records.names)
+    for k in np.flatnonzero(is_telling):
+        mean = predicted.mean[k] - records.datum[k]
+        channel = _Channel(records.names[k], predicted.units[k], mean, predicted.std[k])
+        figures = scores[:, k], sizes[:, k], means[:, k]
+        out += _of_channel(channel, [files[j] for j in usable], *figures)
     return out
 
 
-def _wrong_sign(name: str, files: list[str], records: int, score: float) -> ChannelFinding:
-    """A channel with the wrong sign in some records, or in all."""
-    if len(files) < records:
-        return ChannelFinding(ERROR, name, f"wrong sign in {', '.join(files)} alone")
-    text = f"wrong sign: its response to the waves is reversed (correlation {score:.2f})"
-    return ChannelFinding(ERROR, name, text)
-
-
-def _size(name: str, ratio: float) -> list[ChannelFinding]:
-    """A channel whose size over the model's points to another unit or quantity."""
-    if 0.55 < ratio < 1.8:
-        return []
-    reason = _factor(ratio, 0.15)
-    text = f"{ratio:.3g} times the model's response to waves"
-    text += f": {reason}" if reason else "; is it the same quantity?"
-    return [ChannelFinding(ERROR if reason else DOUBT, name, text)]
-
-
-def _factor(ratio: float, tolerance: float) -> str:
-    """The mistake in units that explains a ratio, empty without any."""
-    matches = (text for factor, text in FACTORS.items() if abs(ratio / factor - 1) < tolerance)
-    return next(matches, "")
+def _of_channel(
+    channel: _Channel, files: Sequence[str], scores: np.ndarray, sizes: np.ndarray, means: np.ndarray
+) -> Iterator[ChannelFinding]:
+    """Yield the mistakes that the records (s,) of a channel prove, or else how they differ."""
+    files_by_mistake: dict[str, list[str]] = {}
+    for file, score, size, mean in zip(files, scores, sizes, means, strict=True):
+        if abs(score) > AGREES and (mistake := channel.mistake(np.copysign(size, score), mean)):
+            files_by_mistake.setdefault(mistake, []).append(file)
+    for mistake, wrong in files_by_mistake.items():
+        where = f" in {', '.join(wrong)} alone" if len(wrong) < len(files) else ""
+        text = f"{mistake}{where}: with that corrected, the channel agrees with the model"
+        yield ChannelFinding(ERROR, channel.name, text)
+    if files_by_mistake:
+        return
+    if (score := np.median(scores)) < 0.5:
+        text = f"Its phase to the waves differs (correlation {score:.2f})."
+        yield ChannelFinding(HINT, channel.name, text)
+    if not 0.55 < (size := np.median(sizes)) < 1.8 and np.isfinite(size):
+        text = f"The recorded response to the waves is {size:.3g} times that of the model."
+        yield ChannelFinding(HINT, channel.name, text)
 
 
 class _Alignment:
@@ -215,7 +244,7 @@ class _Alignment:
         expected = np.maximum((np.abs(transfer) ** 2 * s[:, None]).sum(axis=0), 1e-300)
         product = transfer.conj() * cross / np.sqrt(np.maximum(coherent * expected, 1e-300))
         self.fraction = in_record / spectra.output_spectrum[inside].sum(axis=0)
-        self.size = np.sqrt(coherent / expected)
+        self.size = np.sqrt(coherent) / np.sqrt(expected)
         hydro, scale = model.point.system.hydro, model.time_scale
         number = wavenumber(2 * np.pi * f, hydro.depth, hydro.gravity)
         self.delay, in_time = _best(product, 2 * np.pi * f, SHIFTS * scale)
@@ -236,9 +265,14 @@ class _Alignment:
         )
         self.score = (product * np.exp(1j * turn)[:, None]).sum(axis=0).real
         self.belongs = self.fraction.max() > 0.35 and np.abs(self.score).max() > 0.5
+        # A shift is proven only if the channels that follow the waves agree without it.
+        following = np.abs(self.score[self.fraction >= self.fraction.max() / 2])
+        self.agrees = len(following) > 0 and np.median(following) > AGREES
 
     def finding(self, file: str) -> ChannelFinding | None:
         """The finding on waves and time axis of the record, None without any."""
+        if self.fraction.max() > COHERENT and not self.agrees:
+            return None
         if not self.belongs:
             text = (
                 "the wave channel is not what drove this record: coherence"

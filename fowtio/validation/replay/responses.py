@@ -11,6 +11,7 @@ from scipy.fft import next_fast_len
 
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import Realisation, simulate_channels
+from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
 from fowtio.validation.reference.records import Records
@@ -26,6 +27,14 @@ from model.timeseries.sampling import ratio
 
 THRUST_TOP = 0.2  # Hz: below the passing of the blades
 OTHER_STARTS = 8  # replays after other waves, which show the effect of the unknown initial state
+
+
+class ReplayError(ModelError):
+    """The model cannot be simulated in the inputs of the record with the index `record`."""
+
+    def __init__(self, message: str, record: int):
+        super().__init__(message)
+        self.record = record
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -224,7 +233,10 @@ def _simulated(
     log.info(f"simulating record {k + 1} of {len(records.waves)}")
     waves = records.waves[k]
     given = Realisation(count=len(waves), step=records.step, seed=k, elevation=waves, **wind)
-    return simulate_channels(result, given)
+    try:
+        return simulate_channels(result, given)
+    except ModelError as error:
+        raise ReplayError(f"the simulation of the model fails: {error}", k) from error
 
 
 def _compared(series: Mapping[str, np.ndarray], records: Records) -> np.ndarray:

@@ -1,0 +1,224 @@
+"""Where a channel differs from its reference, and which omissions of the model can cause that."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+import numpy as np
+
+from fowtio.alerts import FAIL, INCONCLUSIVE, Alert
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.report.quantities import dof_label
+from fowtio.validation.criteria import PREDICTION, RAO, REPLAY, Check
+from fowtio.validation.replay.record_checks import HINT
+from fowtio.validation.results import ChannelComparison, Difference, SpectralValidation, Validation
+from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
+
+MEAN, SLOW, WAVE, FAST = "mean", "below", "at", "above"  # the last three: of the wave frequencies
+_SHARE = 2 / 3  # of a difference that its band contains
+_WITHOUT_WAVES = 0.04, 0.25  # Hz, the usual wave frequencies
+_TENSIONS = r"T(_a)?\[\d+\]"
+_TOWER = r"Twr.*|TTDsp..|NcIMU.*|YawBr.*"
+_LATERAL = r"Ptfm(Sway|Roll|Yaw)|TTDspSS|NcIMUTAys|(TwrBs|YawBr)(Fy|Mx|Mz)."
+_ROTOR = "|".join([*ROTOR_CHANNELS, "RtAero.*", "Root.*"])
+# Alerts about these inputs of the model concern channels that their messages do not name.
+_ALERT_CHANNELS = {
+    "no_controller": ".*",
+    "no_aerodynamics": ".*",
+    "open_loop": ".*",
+    "baseline_controller": f"{_ROTOR}|PtfmSurge|PtfmPitch",
+    "no_blade_data": f"{_TOWER}|{_ROTOR}",
+    "rigid_hull": _TOWER,
+    "tower_in_subdyn": _TOWER,
+    "mooring_lines": _TENSIONS,
+    "stiffening": f"{_TENSIONS}|PtfmSurge|PtfmSway",
+    "edgewise": f"{_TOWER}|Root.*",
+    "idling_at_rest": "Root.*|PtfmYaw|TwrBsMzt|YawBr.*",
+    "turbulent_wake": f"{_ROTOR}|PtfmSurge|PtfmPitch",
+}
+
+
+@dataclass(frozen=True)
+class _Omission:
+    """A sentence, with the channels (a regular expression) and frequency ranges that it affects."""
+
+    text: str
+    channels: str
+    ranges: tuple[str, ...] = (MEAN, SLOW, WAVE, FAST)
+
+
+def differences(
+    comparison: Validation, prediction: LoadCaseResult, alerts: Sequence[Alert]
+) -> tuple[Difference, ...]:
+    """Return an explanation of each channel beyond its tolerance, the failed ones first.
+
+    `alerts` are the errors and warnings of the load case.
+    """
+    omissions = list(_omissions(prediction))
+    explained = []
+    for channel in (*comparison.channels, *comparison.constant):
+        exceeded = [check for check in channel.checks if _exceeds(check)]
+        if not exceeded:
+            continue
+        check = max(exceeded, key=_seriousness)
+        band, ranges, evidence = _evidence(comparison, prediction, channel, check)
+        hints = (f for f in comparison.findings if (f.severity, f.subject) == (HINT, channel.name))
+        evidence = " ".join([evidence, *(hint.text for hint in hints)])
+        causes = [
+            omission.text
+            for omission in omissions
+            if re.fullmatch(omission.channels, channel.name) and ranges & set(omission.ranges)
+        ]
+        if _agrees_in_replay(channel, check):
+            evidence += " It is within the tolerance in the replay of the recorded inputs."
+            causes = ["The prediction is linearised, and the record is one sample of its load case."]
+        causes += [f"See the warning {a.code}." for a in alerts if _concerns(a, channel.name)]
+        unique = tuple(dict.fromkeys(causes))
+        explained.append(Difference(check=check, band=band, evidence=evidence, omissions=unique))
+    return tuple(sorted(explained, key=lambda d: _seriousness(d.check), reverse=True))
+
+
+def _exceeds(check: Check) -> bool:
+    return check.verdict in (FAIL, INCONCLUSIVE) and abs(check.error) > (check.tolerance or 0.0)
+
+
+def _seriousness(check: Check) -> tuple[bool, bool, float]:
+    """An error in the recorded inputs says more about the model than one of the prediction."""
+    return check.verdict == FAIL, check.stage != PREDICTION, abs(check.error)
+
+
+def _agrees_in_replay(channel: ChannelComparison, check: Check) -> bool:
+    replayed = [c for c in channel.checks if (c.stage, c.quantity) == (REPLAY, check.quantity)]
+    return check.stage == PREDICTION and bool(replayed) and not any(map(_exceeds, replayed))
+
+
+def _concerns(alert: Alert, channel: str) -> bool:
+    is_named = channel in re.findall(r"[\w\[\]]+", alert.message)
+    return is_named or bool(re.fullmatch(_ALERT_CHANNELS.get(alert.code, ""), channel))
+
+
+def _evidence(
+    comparison: Validation, prediction: LoadCaseResult, channel: ChannelComparison, check: Check
+) -> tuple[tuple[float, float] | None, set[str], str]:
+    """Return the band [Hz] of a difference, the frequency ranges that it touches, and a text."""
+    if check.quantity == "mean":
+        return None, {MEAN}, "The difference is static."
+    if channel in comparison.constant:
+        return None, set(), "The channel is constant in the reference."
+    if not isinstance(comparison, SpectralValidation):
+        if check.stage == RAO:
+            return None, {WAVE}, "The difference lies at the wave frequencies."
+        return None, {SLOW, WAVE, FAST}, "The frequencies of the difference are not known."
+
+    hertz = comparison.estimate.frequency
+    first, last = narrowest_band(_excess(comparison, prediction, channel, check))
+    low, high = max(hertz[first] - hertz[1] / 2, 0.0), hertz[last] + hertz[1] / 2
+    longest, shortest = _wave_band(comparison)
+    touches = {SLOW: low < longest, WAVE: low < shortest and high > longest, FAST: high > shortest}
+    ranges = [name for name, is_touched in touches.items() if is_touched]
+    text = f"Most of the difference lies between {low:.2g} and {high:.2g} Hz"
+    if comparison.estimate.input_spectrum.any() and len(ranges) < 3:
+        text += f", {' and '.join(ranges)} the wave frequencies"
+    if peaks := _peaks_inside(prediction, channel.name, low, high):
+        text += f". This band contains {' and '.join(peaks)}"
+    return (float(low), float(high)), set(ranges), f"{text}."
+
+
+def _excess(
+    comparison: SpectralValidation,
+    prediction: LoadCaseResult,
+    channel: ChannelComparison,
+    check: Check,
+) -> np.ndarray:
+    """Return what each frequency (n,) adds to the error of a check."""
+    k, hertz = comparison.channels.index(channel), comparison.estimate.frequency
+    reference, replay = comparison.estimate.output_spectrum[:, k], comparison.replay
+    if check.stage == RAO and replay.rao is not None:
+        error = np.nan_to_num(replay.rao.magnitude - comparison.estimate.energy_rao)[:, k]
+        is_inside = hertz == hertz.clip(*comparison.band)
+        return np.where(is_inside, error, 0.0) ** 2 * comparison.estimate.input_spectrum
+    is_simulated = check.stage == REPLAY and replay.each
+    model = np.nan_to_num((replay.spectrum if is_simulated else comparison.predicted_spectrum)[:, k])
+    excess = np.sign(check.error) * (model - reference)
+    if check.quantity == "equivalent":  # the single-moment method of Larsen and Lutes (1991)
+        excess *= hertz ** (2 / prediction.statistics.select([channel.name]).exponent[0])
+    return excess
+
+
+def narrowest_band(excess: np.ndarray) -> tuple[int, int]:
+    """Return the first and last index of the shortest run with most of the positive excess (n,)."""
+    before = np.concatenate([[0.0], np.cumsum(np.maximum(excess, 0.0))])
+    ends = np.searchsorted(before, before[:-1] + _SHARE * before[-1])
+    starts = np.flatnonzero(ends < len(before))
+    first = starts[np.argmin(ends[starts] - starts)]
+    return int(first), int(max(ends[first] - 1, first))
+
+
+def _wave_band(comparison: SpectralValidation) -> np.ndarray:
+    """Return the frequencies (2,) [Hz] between which the waves have 97 % of their variance."""
+    variance = np.cumsum(comparison.estimate.input_spectrum)
+    if not variance[-1]:
+        return np.divide(_WITHOUT_WAVES, comparison.time_scale)
+    return np.interp([0.01, 0.98], variance / variance[-1], comparison.estimate.frequency)
+
+
+def _peaks_inside(prediction: LoadCaseResult, channel: str, low: float, high: float) -> list[str]:
+    """Name the natural frequencies and rotor harmonics in a band [Hz], if they are few."""
+    point, names = prediction.point, []
+    is_lateral = bool(re.fullmatch(_LATERAL, channel))
+    modes = [
+        dof_label(mode).lower()
+        for mode, omega in zip(point.modes.names, point.modes.frequency, strict=True)
+        if low < omega / (2 * np.pi) < high
+        and mode in MOTION_CHANNELS
+        and bool(re.fullmatch(_LATERAL, MOTION_CHANNELS[mode][0])) == is_lateral
+    ]
+    if 0 < len(modes) < 3:
+        names.append(f"the resonance of {' and '.join(modes)}")
+    if point.controlled is not None:
+        once = prediction.statistics.select(["RotSpeed"]).mean[0] / (2 * np.pi)
+        harmonics = (1, 2) if channel.startswith("Root") else (3, 6)
+        names += [f"{n}P" for n in harmonics if low < n * once < high]
+    return names
+
+
+def _omissions(prediction: LoadCaseResult) -> Iterator[_Omission]:
+    """Yield what the model of this load case leaves out."""
+    model, point, case = prediction.model, prediction.point, prediction.case
+    dofs = [dof for dof in point.system.dofs if dof not in point.system.constrained]
+    if model.mooring is not None and prediction.response.lines is None:
+        text = "The lines are quasi-static, without inertia and drag (LineDynamics)."
+        yield _Omission(text, _TENSIONS, (SLOW, WAVE, FAST))
+        yield _Omission(text, "PtfmSurge|PtfmSway|PtfmYaw", (SLOW,))
+    elif model.mooring is not None:
+        text = "The dynamics of the lines are linearised about a fixed touchdown point."
+        yield _Omission(text, _TENSIONS, (WAVE, FAST))
+    if np.any(prediction.response.excitation.wave_spectrum):
+        if prediction.drift is None:
+            text = "The model has no wave drift forces (DriftFile)."
+            yield _Omission(text, f"Ptfm.*|{_TENSIONS}", (MEAN, SLOW))
+        if model.sum_forces is None:
+            text = "The model has no sum-frequency wave forces."
+            yield _Omission(text, f"{_TOWER}|PtfmHeave|PtfmRoll|PtfmPitch", (FAST,))
+    if "tower_fa1" not in dofs:
+        text = "The tower is rigid in the fore-aft direction (DOFs)."
+        yield _Omission(text, "TTDspFA|NcIMUTAxs|TwrBs(Fx|My)t|YawBrMyp")
+    if "tower_ss1" not in dofs:
+        text = "The tower is rigid in the side-side direction (DOFs)."
+        yield _Omission(text, "TTDspSS|NcIMUTAys|TwrBs(Fy|Mx)t|YawBrMxp")
+    if not any(dof.startswith(("flap", "edge")) for dof in (*dofs, *model.dofs)):
+        yield _Omission("The blades are rigid (DOFs).", f"{_TOWER}|Root.*", (FAST,))
+    if model.equivalent_structure:
+        text = "The masses of tower and rotor are estimated from the linearisation (EDFile)."
+        yield _Omission(text, _TOWER)
+    if case.wind_speed and case.parked is None:
+        if point.controlled is None:
+            text = "Rotor speed and blade pitch are held, without a controller."
+            yield _Omission(text, ".*", (MEAN, SLOW))
+        text = "The blade loads are linearised, apart from thrust and torque."
+        yield _Omission(text, f"Root.*|YawBr.*|{_LATERAL}")
+    elif case.wind_speed:
+        text = "The aerodynamic damping of stalled blades is uncertain."
+        yield _Omission(text, f"{_TOWER}|Root.*", (FAST,))

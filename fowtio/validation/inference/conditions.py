@@ -1,0 +1,134 @@
+"""The conditions of one record, and what is known about their origin."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from math import isclose
+from pathlib import Path
+
+from model.environment.current import Current
+from model.turbine.aero.aerodynamics import Parked
+
+STILL, REGULAR, WHITE_NOISE, IRREGULAR = "still", "regular", "white_noise", "irregular"
+INPUT_FILES, CHANNELS, ASSUMED = "input files", "channels", "assumed"
+
+_ANGLE = 0.03  # rad; closer directions are one condition
+_ROUNDING = 0.01  # relative difference of quantities that do not scatter
+_MEAN_WIND_SCATTER = 0.7  # m/s, of the means of seeds; bins of wind speed are 1 or 2 m/s apart
+_INTENSITY_SCATTER = 0.3  # relative, between seeds of ten minutes
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecordedSea:
+    """The waves of a record.
+
+    Attributes
+    ----------
+    kind : str
+        STILL, REGULAR, WHITE_NOISE or IRREGULAR.
+    height, period : float
+        Four times σ of the elevation [m], and the period that halves its variance [s].
+    scatter : float
+        Relative difference in height by which two seeds can differ.
+    band : (float, float) or None
+        Of white noise [Hz].
+    deck : Path or None
+        Primary file whose input gives the sea.
+    """
+
+    kind: str = STILL
+    height: float = 0.0
+    period: float = 0.0
+    heading: float = 0.0
+    spreading: float | None = None
+    scatter: float = _ROUNDING
+    band: tuple[float, float] | None = None
+    deck: Path | None = None
+
+    def is_like(self, other: RecordedSea) -> bool:
+        """Whether both can be seeds of one sea state."""
+        scatter = max(self.scatter, other.scatter)
+        return (
+            (self.kind, self.spreading) == (other.kind, other.spreading)
+            and isclose(self.height, other.height, rel_tol=scatter)
+            and isclose(self.period, other.period, rel_tol=scatter / 2)
+            and isclose(self.heading, other.heading, abs_tol=_ANGLE)
+        )
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecordedWind:
+    """The wind at the hub: mean and σ [m/s], heading [rad], shear exponent and wind field."""
+
+    speed: float = 0.0
+    std: float = 0.0
+    heading: float = 0.0
+    shear: float | None = None
+    field: Path | None = None
+
+    def is_like(self, other: RecordedWind) -> bool:
+        """Whether both can be seeds of one wind."""
+        scatter = _MEAN_WIND_SCATTER if self.std else 0.0
+        return (
+            isclose(self.speed, other.speed, rel_tol=_ROUNDING, abs_tol=scatter)
+            and isclose(self.std, other.std, rel_tol=_INTENSITY_SCATTER)
+            and isclose(self.heading, other.heading, abs_tol=_ANGLE)
+            and isclose(self.shear or 0.0, other.shear or 0.0, abs_tol=_ROUNDING)
+        )
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Conditions:
+    """All that a row of the tables LOAD CASES and REFERENCES says about a record.
+
+    Attributes
+    ----------
+    sea, wind : RecordedSea, RecordedWind or None
+        None while they are unknown.
+    parked : Parked or None
+        None in operation. Its yaw error follows from the wind and `nacelle_yaw` [rad].
+    current : Current or None
+        None for that of the model.
+    released : str
+        The channel of a free decay; empty for other records.
+    discard, duration : float
+        The initial transient, and the length of the record with it [s].
+    origins : mapping
+        INPUT_FILES, CHANNELS or ASSUMED, by the name of each condition.
+    remarks : tuple of str
+        Sentences on input files that were not used, or that differ from the model.
+    excitation, response : str
+        Digests of the recorded waves and wind, and of all channels.
+    """
+
+    file: Path
+    sea: RecordedSea | None
+    wind: RecordedWind | None
+    parked: Parked | None
+    nacelle_yaw: float | None
+    current: Current | None = None
+    released: str = ""
+    discard: float
+    duration: float
+    origins: Mapping[str, str] = field(default_factory=dict)
+    remarks: tuple[str, ...] = ()
+    excitation: str
+    response: str
+
+    def is_seed_beside(self, other: Conditions) -> bool:
+        """Whether both records are seeds of one load case.
+
+        Two responses to the same waves and wind come from different models or conditions.
+        """
+        if not (self.sea and other.sea and self.wind and other.wind):
+            return False
+        return (
+            self.sea.is_like(other.sea)
+            and self.wind.is_like(other.wind)
+            and bool(self.wind.std or self.sea.kind in (WHITE_NOISE, IRREGULAR))
+            and (self.parked, self.current) == (other.parked, other.current)
+            and isclose(self.nacelle_yaw or 0.0, other.nacelle_yaw or 0.0, abs_tol=_ANGLE)
+            and isclose(self.duration, other.duration, rel_tol=0.5)
+            and self.excitation != other.excitation
+        )

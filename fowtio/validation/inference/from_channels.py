@@ -1,0 +1,217 @@
+"""The conditions that the channels of a record show."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from hashlib import sha256
+from pathlib import Path
+
+import numpy as np
+from scipy.stats import circmean
+
+from fowtio.analysis.model import Model
+from fowtio.errors import ModelError
+from fowtio.formats.deck.turbine.condition import FEATHERED
+from fowtio.formats.series.channels import WAVE, WIND, WIND_Y
+from fowtio.formats.series.record import MIN_SAMPLES, PLATFORM, Record
+from fowtio.validation.inference.conditions import (
+    ASSUMED,
+    CHANNELS,
+    IRREGULAR,
+    REGULAR,
+    STILL,
+    WHITE_NOISE,
+    Conditions,
+    RecordedSea,
+    RecordedWind,
+)
+from model.timeseries.measurement import median_frequency
+from model.timeseries.recognition import flat_band, is_smooth, sinusoid, wave_heading
+from model.turbine.aero.aerodynamics import Parked
+
+TRANSIENT = 600.0  # s after the start of a simulation, at most a quarter of it
+TELLING_CHANNELS = {
+    **PLATFORM,
+    **dict.fromkeys((WAVE, "TTDspFA", "TTDspSS"), "m"),
+    **dict.fromkeys((WIND, WIND_Y), "m/s"),
+    **dict.fromkeys(("BldPitch1", "Azimuth", "NacYaw"), "rad"),
+    "RotSpeed": "rad/s",
+    "TwrBsMyt": "N m",
+}
+_STILL_WATER = 0.002  # m, σ of the elevation
+_CALM = 0.1  # m/s
+_STEADY = 1e-3  # turbulence intensity
+_OPERATING_WINDS = 3.0, 25.5  # m/s, usual cut-in and cut-out
+_IDLING_TIP_SPEED = 1.5  # over the wind speed; turbines operate above 3
+_LOCKED = 0.1  # rad, by which a locked rotor can twist its drivetrain
+_USUAL_RELEASE = {  # m and rad
+    **{name: 1.0 if unit == "m" else np.radians(1.0) for name, unit in PLATFORM.items()},
+    **dict.fromkeys(("TTDspFA", "TTDspSS"), 0.3),
+}
+_SMALLEST_RELEASE = 0.05  # of the usual one
+
+Channels = Mapping[str, np.ndarray]
+
+
+def channel_conditions(record: Record, model: Model, discard: float | None) -> Conditions:
+    """Return the conditions of a record with the `TELLING_CHANNELS`.
+
+    `discard` [s] replaces the default transient.
+
+    Raises
+    ------
+    ModelError
+        The record is too short, has invalid numbers, or is not stationary.
+    """
+    if not all(np.isfinite(values).all() for values in record.values.values()):
+        raise ModelError("it contains invalid numbers, as after a numerical instability")
+    start, end = record.time[[0, -1]]
+    if discard is None:
+        discard = max(round(min(TRANSIENT * model.time_scale, end / 4) - start), 0)
+    is_settled = record.time >= start + discard
+    if is_settled.sum() < MIN_SAMPLES:
+        raise ModelError(
+            f"fewer than {MIN_SAMPLES} samples remain after {discard:g} s of its {end - start:g} s"
+            " are discarded"
+        )
+    settled = {name: values[is_settled] for name, values in record.values.items()}
+    _require_stationary(settled, record.step)
+
+    origins = {"current": ASSUMED}
+    wind = _wind(settled, origins)
+    sea = _sea(settled, record.step, model, origins)
+    is_calm = wind is not None and not wind.speed
+    released = _released(record.values, model) if is_calm else ""
+    if sea is None and released:
+        sea, origins["waves"] = RecordedSea(), ASSUMED
+    origins["yaw error"] = CHANNELS if "NacYaw" in settled else ASSUMED
+    return Conditions(
+        file=Path(record.source),
+        sea=sea,
+        wind=wind,
+        parked=_parked(settled, record.step, wind, model, origins),
+        nacelle_yaw=_whole_degrees(settled["NacYaw"].mean()) if "NacYaw" in settled else None,
+        released=released if sea is not None and sea.kind == STILL else "",
+        discard=float(discard),
+        duration=float(end - start),
+        origins=origins,
+        excitation=_digest(record.values.get(name, np.empty(0)) for name in (WAVE, WIND)),
+        response=_digest(record.values.values()),
+    )
+
+
+def _digest(channels: Iterable[np.ndarray]) -> str:
+    return sha256(b"".join(values.tobytes() for values in channels)).hexdigest()
+
+
+def _whole_degrees(angle: float) -> float:
+    return float(np.radians(round(np.degrees(angle))))
+
+
+def _require_stationary(channels: Channels, step: float) -> None:
+    remedy = "only stationary records and decays are compared; fowtio simulate gives such events"
+    pitch, wind = channels.get("BldPitch1"), channels.get(WIND)
+    if pitch is not None and pitch.min() < FEATHERED < pitch.max() and np.ptp(pitch) > FEATHERED:
+        raise ModelError(f"the turbine starts or shuts down, but {remedy}")
+    if wind is not None and np.ptp(wind) > 0.05 * abs(wind.mean()) and is_smooth(wind, step):
+        raise ModelError(f"its wind is a gust, a step or a ramp, but {remedy}")
+
+
+def _wind(channels: Channels, origins: dict[str, str]) -> RecordedWind | None:
+    """Return the wind; None if it is not recorded although the rotor turns."""
+    origins["wind"] = CHANNELS if WIND in channels else ASSUMED
+    origins["wind direction"] = CHANNELS if WIND_Y in channels else ASSUMED
+    origins["wind shear"] = ASSUMED
+    if WIND not in channels:
+        is_turning = "RotSpeed" in channels and abs(channels["RotSpeed"].mean()) > 0.1
+        return None if is_turning else RecordedWind()
+    velocity = channels[WIND] + 1j * channels.get(WIND_Y, 0.0)
+    if abs(velocity.mean()) < _CALM:
+        return RecordedWind()
+    heading = _whole_degrees(np.angle(velocity.mean()))
+    # The mean of lateral turbulence over a part of a wind field is not quite zero.
+    if abs(velocity.imag.mean()) < velocity.imag.std() / 4 and velocity.real.mean() > 0:
+        heading = 0.0
+    along = (velocity * np.exp(-1j * heading)).real
+    is_steady = along.std() < _STEADY * along.mean()
+    return RecordedWind(speed=along.mean(), std=0.0 if is_steady else along.std(), heading=heading)
+
+
+def _sea(
+    channels: Channels, step: float, model: Model, origins: dict[str, str]
+) -> RecordedSea | None:
+    if WAVE not in channels:
+        return None
+    origins["waves"] = CHANNELS
+    elevation = channels[WAVE]
+    if elevation.std() < _STILL_WATER * model.time_scale**2:
+        return RecordedSea()
+
+    motions = {k: channels[name] for k, name in enumerate(PLATFORM) if name in channels}
+    estimate = wave_heading(elevation, motions, step, model.hydro, model.rigid_mass)
+    origins["wave heading"] = ASSUMED if estimate is None else CHANNELS
+    heading = estimate or 0.0
+    if regular := sinusoid(elevation, step):
+        amplitude, period = regular
+        return RecordedSea(kind=REGULAR, height=8**0.5 * amplitude, period=period, heading=heading)
+
+    origins["wave spreading"] = ASSUMED
+    period, band = 1 / median_frequency(elevation, step), flat_band(elevation, step)
+    return RecordedSea(
+        kind=WHITE_NOISE if band else IRREGULAR,
+        height=4 * elevation.std(),
+        period=period,
+        heading=heading,
+        band=band,
+        # About two standard errors of the difference between two records of a JONSWAP sea
+        scatter=1.8 * np.sqrt(period / (len(elevation) * step)),
+    )
+
+
+def _parked(
+    channels: Channels, step: float, wind: RecordedWind | None, model: Model, origins: dict[str, str]
+) -> Parked | None:
+    """Return the state of a rotor that produces no power; None in operation."""
+    speed, pitch = channels.get("RotSpeed"), channels.get("BldPitch1")
+    origins["rotor state"] = ASSUMED if speed is None else CHANNELS
+    origins["blade pitch"] = ASSUMED if pitch is None else CHANNELS
+    if wind is None:
+        return None
+    if speed is not None:
+        tip_speed = abs(speed.mean()) * model.structure.rotor.diameter / 2
+        operates = tip_speed > _IDLING_TIP_SPEED * wind.speed
+    elif pitch is not None:
+        operates = abs(pitch.mean()) < FEATHERED
+    else:
+        operates = _OPERATING_WINDS[0] < wind.speed / model.time_scale < _OPERATING_WINDS[1]
+    if operates and wind.speed:
+        return None
+
+    parked = Parked() if wind.speed else model.standstill
+    if pitch is not None:
+        parked = replace(parked, blade_pitch=_whole_degrees(pitch.mean()))
+    if speed is not None and np.ptp(np.cumsum(speed)) * step > _LOCKED:
+        return replace(parked, idling=True, azimuth=None)
+    if "Azimuth" in channels:
+        return replace(parked, azimuth=_whole_degrees(circmean(channels["Azimuth"])) % (2 * np.pi))
+    return parked
+
+
+def _released(channels: Channels, model: Model) -> str:
+    """Return the motion that starts farthest from its mean, if it decays; otherwise nothing."""
+    deviations = {}
+    for name, usual in _USUAL_RELEASE.items():
+        if name in channels:
+            size = usual * model.time_scale**2 if TELLING_CHANNELS[name] == "m" else usual
+            deviations[name] = np.abs(channels[name] - channels[name].mean()) / size
+    if not deviations:
+        return ""
+    name = max(deviations, key=lambda name: deviations[name][0])
+    if deviations[name][0] < 0.5 * deviations[name].max():  # in a basin, the floater is pulled first
+        name = max(deviations, key=lambda name: deviations[name].max())
+    after_release = deviations[name][deviations[name].argmax() :]
+    if after_release[0] < _SMALLEST_RELEASE or len(after_release) < len(deviations[name]) / 2:
+        return ""
+    peaks = np.array([part.max() for part in np.array_split(after_release, 6)])
+    return name if np.all(peaks[2:] < peaks[:-2] + 0.02 * peaks[0]) else ""

@@ -1,0 +1,177 @@
+"""The conditions that OpenFAST's input files give.
+
+Each module is read by itself, because a copied folder of results often lacks shared files.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from math import isclose
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.analysis.model import Model
+from fowtio.errors import FormatError, FowtioError, ModelError
+from fowtio.formats.deck.deck import read_deck_condition, read_deck_sea
+from fowtio.formats.deck.inflowwind import HubWind, read_inflowwind
+from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY
+from fowtio.formats.openfast.input import read_input
+from fowtio.validation.inference.conditions import (
+    CHANNELS,
+    INPUT_FILES,
+    IRREGULAR,
+    REGULAR,
+    STILL,
+    WHITE_NOISE,
+    Conditions,
+    RecordedSea,
+    RecordedWind,
+)
+from model.environment.current import Current
+from model.environment.sea import SeaState, wave_spectrum
+from model.turbine.aero.aerodynamics import Parked
+
+_SEA_MISMATCH = 0.1  # relative, at least; second-order waves and cut-offs change a sea by less
+_WIND_MISMATCH = 0.12  # relative; the recorded wind may be that of another height than the hub's
+_MODULES = ("CompElast", "CompSub", "CompMooring")
+_DOFS = (
+    *("PtfmSgDOF", "PtfmSwDOF", "PtfmHvDOF", "PtfmRDOF", "PtfmPDOF", "PtfmYDOF"),
+    *("TwFADOF1", "TwFADOF2", "TwSSDOF1", "TwSSDOF2", "FlapDOF1", "FlapDOF2", "EdgeDOF"),
+)
+
+
+def with_inputs(conditions: Conditions, primary: Path, model: Model) -> Conditions:
+    """Replace the conditions of the channels by those of a deck, unless they contradict them."""
+    parts = {"waves": _with_sea, "wind": _with_wind, "rotor": _with_rotor, "model": _with_switches}
+    for subject, with_part in parts.items():
+        try:
+            conditions = with_part(conditions, primary, model)
+        except FowtioError as error:
+            remark = f"The input files are not used for the {subject}: {error}."
+            conditions = replace(conditions, remarks=(*conditions.remarks, remark))
+    return conditions
+
+
+def _known(conditions: Conditions, *names: str) -> Conditions:
+    return replace(conditions, origins={**conditions.origins, **dict.fromkeys(names, INPUT_FILES)})
+
+
+def _with_sea(conditions: Conditions, primary: Path, model: Model) -> Conditions:
+    water, recorded = read_deck_sea(primary), conditions.sea
+    conditions = _known(replace(conditions, current=water.current or Current()), "current")
+    if water.sea is None:  # the waves came from a routine, or from a file that is missing
+        return conditions
+    sea = replace(_described([water.sea, *water.more_seas], model.time_scale), deck=primary)
+    if recorded is not None and conditions.origins["waves"] == CHANNELS:
+        allowed = max(_SEA_MISMATCH, 1.5 * recorded.scatter)
+        pairs = (sea.height, recorded.height), (sea.period, recorded.period)
+        if not all(isclose(*pair, rel_tol=allowed) for pair in pairs):
+            raise ModelError(
+                f"{water.input.path.name} gives 4σ = {sea.height:.3g} m and a median period of"
+                f" {sea.period:.3g} s, but the record has {recorded.height:.3g} m and"
+                f" {recorded.period:.3g} s"
+            )
+    released = conditions.released if sea.kind == STILL else ""
+    conditions = replace(conditions, sea=sea, released=released)
+    return _known(conditions, "waves", "wave heading", "wave spreading")
+
+
+def _described(seas: list[SeaState], time_scale: float) -> RecordedSea:
+    """Return the figures of simultaneous seas that their record would show."""
+    main = seas[0]
+    # Regular waves are bands that are narrower than the spacing of any grid.
+    bands = [2 * np.pi * np.linspace(*sea.band, 50) for sea in seas if sea.band]
+    edges = [band[[0, -1]] * (1 - 1e-9, 1 + 1e-9) for band in bands]
+    omega = np.unique(np.concatenate([np.linspace(0.005, 10.0, 4000) / time_scale, *bands, *edges]))
+    variance = np.cumsum(sum(wave_spectrum(sea, omega) for sea in seas) * np.gradient(omega))
+    if not variance[-1]:
+        return RecordedSea()
+    kind = IRREGULAR
+    if main.band and len(seas) == 1:
+        kind = REGULAR if main.regular else WHITE_NOISE
+    return RecordedSea(
+        kind=kind,
+        height=4 * np.sqrt(variance[-1]),
+        period=2 * np.pi / np.interp(variance[-1] / 2, variance, omega),
+        heading=main.heading,
+        spreading=main.spreading,
+    )
+
+
+def _with_wind(conditions: Conditions, primary: Path, model: Model) -> Conditions:
+    main, recorded = read_input(primary, PRIMARY), conditions.wind
+    is_recorded = conditions.origins["wind"] == CHANNELS
+    hub, field = HubWind(), None
+    if main.integer("CompInflow", 0) and main.integer("CompAero", 0):
+        inflow = read_inflowwind(main.file("InflowFile"))
+        if recorded and is_recorded and inflow.field and not inflow.field.is_file():
+            return _with_direction(conditions, recorded, inflow.heading)  # fields are often deleted
+        hub, field = inflow.at_hub(model.structure.hub_height, main.number("TMax")), inflow.field
+        if recorded and is_recorded:
+            along_x = hub.speed * np.cos(hub.heading), recorded.speed * np.cos(recorded.heading)
+            allowed = _WIND_MISMATCH * hub.speed + recorded.std / 2
+            if not isclose(*along_x, abs_tol=allowed) or (recorded.std and not hub.std):
+                raise ModelError(
+                    f"{inflow.path.name} gives {hub.speed:.3g} m/s with σ = {hub.std:.2g} m/s, but"
+                    f" the record has {recorded.speed:.3g} and {recorded.std:.2g} m/s"
+                )
+    wind = RecordedWind(
+        speed=hub.speed, std=hub.std, heading=hub.heading, shear=hub.shear, field=field
+    )
+    released = "" if wind.speed else conditions.released
+    conditions = replace(conditions, wind=wind, released=released)
+    return _known(conditions, "wind", "wind direction", "wind shear")
+
+
+def _with_direction(conditions: Conditions, recorded: RecordedWind, heading: float) -> Conditions:
+    """Complete a wind of which only the component along x may have been recorded."""
+    if conditions.origins["wind direction"] == CHANNELS:
+        return conditions
+    share = abs(np.cos(heading))
+    if share < 0.5:
+        return replace(conditions, wind=None)
+    wind = replace(recorded, speed=recorded.speed / share, heading=heading)
+    return _known(replace(conditions, wind=wind), "wind direction")
+
+
+def _with_rotor(conditions: Conditions, primary: Path, model: Model) -> Conditions:
+    """The channels show best what the rotor did: a controller can keep it feathered."""
+    turbine, origins = read_deck_condition(primary), conditions.origins
+    if origins["yaw error"] != CHANNELS:
+        conditions = _known(replace(conditions, nacelle_yaw=turbine.nacelle_yaw), "yaw error")
+    parked = conditions.parked
+    if origins["rotor state"] != CHANNELS:
+        conditions = _known(conditions, "rotor state")
+        if turbine.state in ("parked", "idling"):
+            parked = parked or Parked()
+        elif conditions.wind and conditions.wind.speed:
+            parked = None
+    if parked is not None:
+        parked = replace(parked, idling=turbine.state != "parked", azimuth=turbine.azimuth)
+        if origins["blade pitch"] != CHANNELS and turbine.held_pitch is not None:
+            parked = replace(parked, blade_pitch=turbine.held_pitch)
+            conditions = _known(conditions, "blade pitch")
+    return replace(conditions, parked=parked)
+
+
+def _with_switches(conditions: Conditions, primary: Path, model: Model) -> Conditions:
+    """Remark on modules and degrees of freedom in which the run differs from the model's deck."""
+    if model.source is None or model.source.deck is None:
+        return conditions
+    try:
+        of_run, of_model = _switches(primary), _switches(model.source.deck.path)
+    except FormatError:
+        return conditions  # the remark on the rotor names the file
+    differing = [f"{name} {value}" for name, value in of_run.items() if value != of_model[name]]
+    if not differing:
+        return conditions
+    remark = f"Unlike the deck of the model, the run has {', '.join(differing)}."
+    return replace(conditions, remarks=(*conditions.remarks, remark))
+
+
+def _switches(primary: Path) -> dict[str, int | bool]:
+    main = read_input(primary, PRIMARY)
+    elastodyn = read_input(main.file("EDFile"), ELASTODYN_MAIN)
+    modules = {name: main.integer(name, 0) for name in _MODULES}
+    return modules | {name: elastodyn.flag(name, False) for name in _DOFS}

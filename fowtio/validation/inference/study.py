@@ -1,0 +1,316 @@
+"""The study that compares a model with records in their own conditions."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from itertools import count
+from math import remainder, tau
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from fowtio.analysis.load_case import Operation
+from fowtio.analysis.load_case_points import steady_case
+from fowtio.analysis.model import Model
+from fowtio.atomic import inside, slug, write_file
+from fowtio.errors import FowtioError, ModelError
+from fowtio.formats.openfast.edit import relative_path
+from fowtio.formats.series.record import RecordSetup, read_record
+from fowtio.progress import ProgressBar, log
+from fowtio.study import load_cases
+from fowtio.study.building.model import build
+from fowtio.study.forms.writing import EditedFile, form_text
+from fowtio.study.obstacles import why_no_operation
+from fowtio.study.references import REFERENCE_TABLES, Reference
+from fowtio.study.study_file import STUDY_FILE, Study, load
+from fowtio.validation.inference.conditions import (
+    ASSUMED,
+    IRREGULAR,
+    REGULAR,
+    STILL,
+    WHITE_NOISE,
+    Conditions,
+    RecordedSea,
+    RecordedWind,
+)
+from fowtio.validation.inference.files import find_records, primary_file
+from fowtio.validation.inference.from_channels import TELLING_CHANNELS, channel_conditions
+from fowtio.validation.inference.from_inputs import with_inputs
+from fowtio.validation.results import NotCompared
+
+_ASSUMPTIONS = {
+    "waves": "still water",
+    "wave heading": "waves along x",
+    "wave spreading": "long-crested waves",
+    "current": "the current of the model",
+    "wind": "no wind",
+    "wind direction": "wind along x",
+    "wind shear": "the wind shear of the model",
+    "yaw error": "no yaw error",
+    "rotor state": "the state of the rotor",
+    "blade pitch": "the pitch of the parked blades",
+}
+_SEA_NAMES = {
+    STILL: "still water",
+    REGULAR: "regular waves",
+    WHITE_NOISE: "white noise",
+    IRREGULAR: "irregular waves",
+}
+
+
+@dataclass(frozen=True, eq=False)
+class InferredCase:
+    """The seeds of one load case, or one decay test, with their mean sea and wind."""
+
+    name: str
+    records: tuple[Conditions, ...]
+    sea: RecordedSea
+    wind: RecordedWind
+
+    @property
+    def kind(self) -> str:
+        """What was recognised, such as "white noise" or "decay of PtfmHeave"."""
+        released = self.records[0].released
+        return f"decay of {released}" if released else _SEA_NAMES[self.sea.kind]
+
+    @property
+    def yaw_error(self) -> float:
+        """Angle from the nacelle axis to the wind [rad]."""
+        nacelle = self.records[0].nacelle_yaw
+        return 0.0 if nacelle is None else remainder(self.wind.heading - nacelle, tau)
+
+    @property
+    def origins(self) -> dict[str, str]:
+        """Where each condition that affects this load case comes from."""
+        without_effect = []
+        if self.sea.kind == STILL:
+            without_effect += ["wave heading", "wave spreading"]
+        if not self.wind.speed:
+            without_effect += ["wind direction", "wind shear", "yaw error", "rotor state"]
+        if self.records[0].parked is None or self.records[0].released:
+            without_effect.append("blade pitch")
+        known = self.records[0].origins
+        return {n: known[n] for n in _ASSUMPTIONS if n in known and n not in without_effect}
+
+    @property
+    def assumptions(self) -> dict[str, str]:
+        """What was assumed, by the name of the condition."""
+        return {n: _ASSUMPTIONS[n] for n, origin in self.origins.items() if origin == ASSUMED}
+
+    @property
+    def remarks(self) -> tuple[str, ...]:
+        """The remarks on the input files of all seeds."""
+        return tuple(dict.fromkeys(text for record in self.records for text in record.remarks))
+
+
+@dataclass(frozen=True, eq=False)
+class InferredStudy:
+    """The study that was written for records, its load cases, and the records that it lacks."""
+
+    study: Study
+    cases: tuple[InferredCase, ...]
+    not_compared: tuple[NotCompared, ...]
+
+
+def infer_study(
+    original: Study,
+    paths: Sequence[str | Path],
+    folder: Path,
+    *,
+    discard: float | None = None,
+    tolerance: float = Reference.tolerance,
+) -> InferredStudy:
+    """Write a study with the model of another and the load cases of records into a folder.
+
+    Parameters
+    ----------
+    paths : sequence of path
+        Files and folders; see `find_records`.
+    discard : float, optional
+        Initial transient of each record [s].
+    tolerance : float
+        Allowed relative error.
+
+    Raises
+    ------
+    FowtioError
+        The model cannot be built, or no record can be used.
+    """
+    original.require_one_floater()
+    files = find_records(paths)
+    model = build(replace(original, cases=(steady_case(0.0),)))
+    usable: dict[str, Conditions] = {}
+    not_compared = []
+    bar = ProgressBar("%d of %d records read", 0, len(files))
+    for bar.done, file in enumerate(files):
+        log.info(str(bar))
+        try:
+            conditions = _conditions(file, original, model, discard)
+            first = usable.setdefault(conditions.response, conditions)
+            if first is not conditions:
+                log.warning(f"{file} is left out, because it repeats {first.file}.")
+        except FowtioError as error:
+            not_compared.append(NotCompared((file,), error))
+    if not usable:
+        raise ModelError("\n".join(["no record can be compared.", *map(str, not_compared)]))
+    cases = _cases(list(usable.values()))
+    text = _study_text(original, cases, folder, tolerance)
+    path = _write_beside_edits(folder, f"{original.path.stem}_records", text)
+    return InferredStudy(load(path), tuple(cases), tuple(not_compared))
+
+
+def _conditions(file: Path, study: Study, model: Model, discard: float | None) -> Conditions:
+    record = read_record(file, RecordSetup(channels=study.channels), TELLING_CHANNELS)
+    conditions = replace(channel_conditions(record, model, discard), file=file)
+    if primary := primary_file(file):
+        conditions = with_inputs(conditions, primary, model)
+    remedy = "Put the input files of the run beside it, or give its load case in a study"
+    if conditions.sea is None:
+        raise ModelError(f"its waves are unknown without the channel Wave1Elev. {remedy}")
+    if conditions.wind is None:
+        raise ModelError(f"its wind is unknown without Wind1VelX and Wind1VelY. {remedy}")
+    speed = _rounded(conditions.wind.speed)
+    if speed and conditions.parked is None and not model.can_operate(Operation(speed)):
+        deck = model.source.deck if model.source else None
+        cause = why_no_operation(deck) if deck else ""
+        raise ModelError(f"the model has no operating turbine at {speed:g} m/s. {cause}".strip())
+    return conditions
+
+
+def _cases(records: Sequence[Conditions]) -> list[InferredCase]:
+    """Group the seeds, and order the groups by wind speed and sea state."""
+    groups: list[list[Conditions]] = []
+    # The first record of a group gives its sea, so those with input files come first.
+    for record in sorted(records, key=lambda record: record.current is None):
+        matching = (group for group in groups if all(map(record.is_seed_beside, group)))
+        if group := next(matching, None):
+            group.append(record)
+        else:
+            groups.append([record])
+    cases = sorted(map(_case, groups), key=lambda c: (c.wind.speed, c.sea.period, c.sea.height))
+    uses = Counter[str]()
+    for k, case in enumerate(cases):
+        uses[case.name] += 1
+        if uses[case.name] > 1:
+            cases[k] = replace(case, name=f"{case.name}_no{uses[case.name]}")
+    return cases
+
+
+def _case(records: Sequence[Conditions]) -> InferredCase:
+    seas = [record.sea for record in records if record.sea]
+    winds = [record.wind for record in records if record.wind]
+    sea = replace(seas[0], height=_root_mean_square([sea.height for sea in seas]))
+    wind = replace(
+        winds[0],
+        speed=_rounded(np.mean([wind.speed for wind in winds])),
+        std=_root_mean_square([wind.std for wind in winds]),
+    )
+    parked = records[0].parked
+    if records[0].released:
+        name = f"decay {records[0].released}"
+    elif wind.speed:
+        state = "operating" if parked is None else "idling" if parked.idling else "parked"
+        name = f"{state} {round(wind.speed, 0 if wind.std else 1):g}"
+    elif sea.kind == REGULAR:
+        name = f"regular T{sea.period:.3g}"
+    elif sea.kind == IRREGULAR:
+        name = f"waves Hs{sea.height:.2g}"
+    else:
+        name = _SEA_NAMES[sea.kind]
+    return InferredCase(slug(name), tuple(records), sea, wind)
+
+
+def _root_mean_square(values: Sequence[float]) -> float:
+    return float(np.sqrt(np.mean(np.square(values))))
+
+
+def _rounded(value: float | np.floating) -> float:
+    return float(f"{value:.4g}")
+
+
+def _study_text(
+    original: Study, cases: Sequence[InferredCase], folder: Path, tolerance: float
+) -> str:
+    stationary = [case for case in cases if not case.records[0].released]
+    decays = [case.records[0] for case in cases if case.records[0].released]
+    band = next((case.sea.band for case in stationary if case.sea.band), None)
+    rows = [_sea_columns(case, band, folder) | _wind_columns(case) for case in stationary]
+    values: dict[str, Any] = {"cases": rows or [{"name": "still_water", "spectrum": "still"}]}
+    if band:
+        values["noise_low"], values["noise_high"] = map(_rounded, band)
+    if stationary:
+        values["references"] = [_reference_row(case, folder, tolerance) for case in stationary]
+    if decays:
+        values["decays"] = [
+            {"channel": decay.released, "file": relative_path(decay.file, folder)}
+            for decay in decays
+        ]
+    if original.path == original.deck:
+        values["deck"] = relative_path(original.path, folder)
+        return form_text(STUDY_FILE, original.title, values)
+    file = EditedFile(STUDY_FILE, original.path, folder)
+    for item in (load_cases.LOAD_CASES, *load_cases.NOISE_BAND, *REFERENCE_TABLES):
+        if item.key != "channels":
+            file.remove(item)
+    return file.with_values(values)
+
+
+def _sea_columns(
+    case: InferredCase, band: tuple[float, float] | None, folder: Path
+) -> dict[str, Any]:
+    """A study has one `band` of white noise. Any other is taken from its records."""
+    sea, first = case.sea, case.records[0]
+    row: dict[str, Any] = {"name": case.name}
+    if first.current is not None and (primary := primary_file(first.file)):
+        row["current"] = load_cases.STILL if first.current.still else relative_path(primary, folder)
+    if sea.kind == STILL:
+        return row | {"spectrum": "still"}
+    if sea.deck is not None:
+        return row | {"spectrum": relative_path(sea.deck, folder).as_posix()}
+    row["heading"] = sea.heading
+    if sea.kind == REGULAR:
+        height, period = _rounded(sea.height / np.sqrt(2)), _rounded(sea.period)
+        return row | {"spectrum": "regular", "significant_height": height, "peak_period": period}
+    if sea.band and band and np.allclose(sea.band, band, atol=0.005 * band[1]):
+        return row | {"spectrum": "white_noise", "significant_height": _rounded(sea.height)}
+    return row | {"spectrum": load_cases.FROM_REFERENCE}
+
+
+def _wind_columns(case: InferredCase) -> dict[str, Any]:
+    wind, parked = case.wind, case.records[0].parked
+    row: dict[str, Any] = {"wind_speed": wind.speed, "yaw_error": case.yaw_error}
+    row["turbine"] = "operating"
+    if wind.speed:
+        row["turbulence"] = _rounded(wind.std / wind.speed) or None
+        row["wind_heading"] = wind.heading
+        row["shear"] = wind.shear
+    if parked is not None:
+        row["turbine"] = "idling" if parked.idling and wind.speed else "parked"
+        if wind.speed or "blade pitch" not in case.assumptions:
+            row["blade_pitch"] = parked.blade_pitch
+            row["azimuth"] = parked.azimuth
+    return row
+
+
+def _reference_row(case: InferredCase, folder: Path, tolerance: float) -> dict[str, Any]:
+    row = {
+        "case": case.name,
+        "files": tuple(relative_path(record.file, folder) for record in case.records),
+        "discard": max(record.discard for record in case.records),
+        "tolerance": tolerance,
+    }
+    fields = [record.wind.field for record in case.records if record.wind and record.wind.field]
+    if len(fields) == len(case.records):
+        row["wind_fields"] = tuple(relative_path(field, folder) for field in fields)
+    return row
+
+
+def _write_beside_edits(folder: Path, stem: str, text: str) -> Path:
+    """Write a study file. One with another text may have been edited, so it keeps its name."""
+    names = (f"{stem}_{number}.fowt" if number > 1 else f"{stem}.fowt" for number in count(1))
+    paths = (inside(folder, name) for name in names)
+    free = (p for p in paths if not p.exists() or p.read_text("utf-8", "replace") == text)
+    return write_file(next(free), text)

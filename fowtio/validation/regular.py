@@ -1,0 +1,49 @@
+"""The response to one regular wave, which gives one point of each RAO."""
+
+from __future__ import annotations
+
+import numpy as np
+
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.validation.reference.records import Records
+from model.interpolation import interpolate
+from model.timeseries.recognition import harmonic_amplitudes, sinusoid
+
+_HARMONICS = 5  # of the wave frequency, which belong to the steady response
+
+
+def regular_frequency(prediction: LoadCaseResult, records: Records) -> float | None:
+    """Return the frequency [rad/s] if load case and records have a regular wave in steady wind."""
+    case = prediction.case
+    if not case.sea.regular or case.more_seas or case.turbulence:
+        return None
+    wave = sinusoid(records.cut_waves[0], records.step)
+    return None if wave is None else 2 * np.pi / wave[1]
+
+
+def model_raos(prediction: LoadCaseResult, names: tuple[str, ...]) -> np.ndarray:
+    """Return the RAO magnitudes (n, c) of channels at the frequencies of a prediction."""
+    channels = prediction.channels
+    return np.abs(channels.to_wave[0][:, [channels.index(name) for name in names]])
+
+
+def regular_figures(
+    prediction: LoadCaseResult, records: Records, omega: float
+) -> tuple[np.ndarray, dict[str, np.ndarray]]:
+    """Return the recorded RAO magnitudes (c,), and figures (c,) of `ChannelComparison`.
+
+    A regular wave has no sampling error. What does not repeat with it remains from the start of the
+    record, and is the uncertainty of σ and DEL.
+    """
+    harmonics = omega * np.arange(1, _HARMONICS + 1)
+    harmonics = harmonics[harmonics < np.pi / records.step]
+    raos, steady_shares = [], []
+    for waves, channels in zip(records.cut_waves, records.cut_channels, strict=True):
+        wave = np.abs(harmonic_amplitudes(waves, records.step, harmonics[:1]))
+        response = np.abs(harmonic_amplitudes(channels, records.step, harmonics))
+        raos.append(response[0] / wave)
+        steady_shares.append(np.linalg.norm(response, axis=0) / np.sqrt(2) / channels.std(axis=0))
+    recorded = np.mean(raos, axis=0)
+    model = interpolate(np.array([omega]), prediction.omega, model_raos(prediction, records.names))
+    transient = 1 - np.mean(steady_shares, axis=0).clip(max=1.0)
+    return recorded, {"rao_error": np.abs(model[0] / recorded - 1), "start_interval": transient}

@@ -1,0 +1,122 @@
+"""What kind of waves and wind a record contains."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+import numpy as np
+from numpy.typing import NDArray
+from scipy.signal import periodogram
+from scipy.signal.windows import hann
+
+from model import fourier
+from model.hydro.coefficients import HydroCoefficients, excitation_at, headings_cover
+from model.interpolation import interpolate
+
+_IN_ONE_LINE = 0.97  # of the variance of a regular wave; its second harmonic has up to 2 %
+_FEWEST_WAVES = 4
+_SMOOTH = 0.03  # IEC's turbulence has more than 0.1
+_HEADINGS = np.radians(np.arange(-175.0, 181.0, 5.0))
+_OBLIQUE = np.radians(7.5)  # the mean yaw and the heel in wind turn the motions by less
+_EXPLAINED = 0.6  # correlation of the motions that a heading must reach
+
+
+def harmonic_amplitudes(series: NDArray, step: float, omega: NDArray) -> NDArray:
+    """Return the complex amplitudes (n, ...) of series (t, ...) at frequencies (n,) [rad/s].
+
+    A Hann window keeps out other frequencies, such as those of an initial transient.
+    """
+    window = hann(len(series))
+    phasors = window * np.exp(-1j * np.outer(omega, step * np.arange(len(series))))
+    return 2 * phasors @ (series - np.average(series, axis=0, weights=window)) / window.sum()
+
+
+def sinusoid(elevation: NDArray, step: float) -> tuple[float, float] | None:
+    """Return amplitude [m] and period [s] of a regular wave (t,); None for any other record."""
+    hertz, density = periodogram(elevation, 1 / step, "hann")
+    peak = int(density.argmax())
+    if peak < _FEWEST_WAVES:
+        return None
+    lobe = slice(peak - 2, peak + 3)
+    frequency = np.average(hertz[lobe], weights=density[lobe])
+    amplitude = abs(harmonic_amplitudes(elevation, step, 2 * np.pi * np.array([frequency]))[0])
+    variance = density.sum() * hertz[1]
+    if amplitude**2 / 2 < _IN_ONE_LINE * variance:
+        return None
+    return float(amplitude), float(1 / frequency)
+
+
+def flat_band(elevation: NDArray, step: float) -> tuple[float, float] | None:
+    """Return the band [Hz] of white noise (t,); None if its spectrum is not flat.
+
+    The variance of white noise accumulates linearly with the frequency. This is Bartlett's test of
+    the cumulative periodogram, with the 99 % limit of Kolmogorov and Smirnov.
+    """
+    hertz, density = periodogram(elevation, 1 / step, ("tukey", 0.3))
+    level = (density**2).sum() / density.sum()
+    first, last = np.flatnonzero(density > 0.02 * level)[[0, -1]]
+    share = np.cumsum(density[first : last + 1]) / density.sum()
+    distance = np.abs(share - np.linspace(0, 1, len(share))).max()
+    # A JONSWAP spectrum has a distance of more than 0.2, which a short record does not resolve.
+    if distance > min(1.63 / np.sqrt(0.85 * len(share)), 0.12) or last < 2 * first:
+        return None
+    return float(hertz[max(first, 1)]), float(hertz[last])
+
+
+def is_smooth(wind: NDArray, step: float) -> bool:
+    """Return whether a wind (t,) at one point is a gust, step or ramp rather than turbulence.
+
+    Turbulence is rough all the time. A deterministic wind is smooth at least a quarter of the time:
+    its second differences over a second are then small against its standard deviation.
+    """
+    roughness = np.abs(np.diff(wind[:: max(1, round(1.0 / step))], 2))
+    return not len(roughness) or bool(np.quantile(roughness, 0.25) <= _SMOOTH * wind.std())
+
+
+def wave_heading(
+    elevation: NDArray,
+    motions: Mapping[int, NDArray],
+    step: float,
+    hydro: HydroCoefficients,
+    mass: NDArray,
+) -> float | None:
+    """Return the heading [rad] of long-crested waves to the nearest 5°; None if it is not evident.
+
+    At wave frequencies a floater surges and sways nearly as a free body. The heading is that for
+    which the motions of this body correlate best with the recorded ones.
+
+    Parameters
+    ----------
+    elevation : (t,) array
+        At the origin [m].
+    motions : mapping of int to (t,) array
+        Platform motions by their index; surge and sway are needed [m].
+    mass : (6, 6) array
+        Of the whole floater, about the origin.
+    """
+    if not {0, 1} <= motions.keys() or hydro.heading is None:
+        return None
+    series = np.column_stack([elevation, motions[0], motions[1]])
+    amplitudes = np.fft.rfft(hann(len(series))[:, None] * (series - series.mean(axis=0)), axis=0)
+    # The longest waves can excite resonances, and the shortest hardly move the floater.
+    share = np.cumsum(np.abs(amplitudes[:, 0]) ** 2)
+    first, last = np.searchsorted(share / share[-1], [0.25, 0.8])
+    used = slice(first, last + 1)
+    omega, recorded = fourier.harmonics(len(series), step)[used], amplitudes[used, 1:]
+
+    headings = _HEADINGS[headings_cover(hydro, _HEADINGS)]
+    if not len(headings) or not recorded.any() or not omega[0]:
+        return None
+    rate = 1j * omega[:, None, None]
+    added_mass, damping = (
+        interpolate(omega, hydro.omega, matrix) for matrix in (hydro.added_mass, hydro.damping)
+    )
+    receptance = np.linalg.pinv(rate**2 * (mass + added_mass) + rate * damping)[:, :2]
+    force = excitation_at(hydro, omega, headings) * amplitudes[used, :1]
+    expected = np.einsum("nij,hnj->hni", receptance, force)
+    sizes = np.linalg.norm(expected, axis=(1, 2)) * np.linalg.norm(recorded)
+    correlation = np.einsum("hni,ni->h", expected.conj(), recorded).real / (sizes + 1e-300)
+    if correlation.max() < _EXPLAINED:
+        return None
+    heading = float(headings[correlation.argmax()])
+    return 0.0 if abs(heading) < _OBLIQUE and 0.0 in headings else heading
