@@ -75,15 +75,21 @@ def compare(
 @presented
 def validate(
     context: typer.Context,
-    model: Annotated[Path, typer.Argument(help="study file (.fowt) or OpenFAST primary file (.fst)")],
+    model: Annotated[
+        Path, typer.Argument(help="study file (.fowt) or OpenFAST primary file (.fst)")
+    ],
     records: Annotated[
         list[Path] | None,
-        typer.Argument(help="time series, or folders of them; default: the references of the study"),
+        typer.Argument(
+            help="time series, or folders of them; default: the references of the study"
+        ),
     ] = None,
     out: Annotated[Path | None, folder_option("results/NAME_validation")] = None,
     discard: Annotated[
         float | None,
-        typer.Option(min=0, help="initial transient of RECORDS [s]; default: 600, at most a quarter"),
+        typer.Option(
+            min=0, help="initial transient of RECORDS [s]; default: 600, at most a quarter"
+        ),
     ] = None,
     tolerance: Annotated[
         float, typer.Option(min=0, help="allowed error in RECORDS [%]; the DEL has 5 more")
@@ -121,7 +127,13 @@ def validate(
     folder = output_folder(out, f"{model.stem}_validation")
     if records:
         validation = validate_records(
-            model, records, folder, discard=discard, tolerance=tolerance / 100, quadratic_drag=quadratic_drag, jobs=jobs
+            model,
+            records,
+            folder,
+            discard=discard,
+            tolerance=tolerance / 100,
+            quadratic_drag=quadratic_drag,
+            jobs=jobs,
         )
     else:
         refuse_options(context, "discard tolerance", "a study gives it in table REFERENCES")

@@ -11,13 +11,13 @@ import numpy as np
 
 from fowtio.analysis.load_case import EXTREME, LoadCase
 from fowtio.errors import FormatError
-from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.deck import read_deck_sea
 from fowtio.formats.text import number as read_number
 from fowtio.formats.text import read_lines
 from fowtio.study.forms.form import Contents, FormTable, Value
-from fowtio.study.forms.kinds import TEXT, Kind, choice, number, opened
+from fowtio.study.forms.kinds import FILE, TEXT, Kind, choice, number, opened
 from model.environment.current import Current
-from model.environment.sea import KINDS, SeaState
+from model.environment.sea import KINDS, SeaState, regular_wave
 from model.turbine.aero.aerodynamics import Parked
 
 TURBULENCE_CLASSES = ("A+", "A", "B", "C")
@@ -83,23 +83,51 @@ def _read_spectrum(path: Path) -> dict[str, np.ndarray]:
 
 _FILE = opened(_read_spectrum)
 _NAMED = choice(
-    [k for k in KINDS if k != "table"],
+    [*(k for k in KINDS if k != "table"), "regular"],
     {FROM_DECK: FROM_DECK, "pm": "pierson_moskowitz", FROM_REFERENCE: FROM_REFERENCE},
 )
+
+
+def _names_deck(written: object) -> bool:
+    return str(written).lower().endswith(".fst")
+
+
+def _read_sea(written: str, folder: Path) -> Any:
+    if _names_deck(written):
+        return FILE.read(written, folder)
+    return (_FILE if "." in written else _NAMED).read(written, folder)
+
+
 _SPECTRUM = Kind(
-    expected=f"{_NAMED.expected}, or a file with frequency (Hz) and spectrum (m2/Hz)",
-    read=lambda written, folder: (_FILE if "." in written else _NAMED).read(written, folder),
+    expected=f"{_NAMED.expected}, a deck (.fst), or a file of frequency (Hz) and spectrum (m2/Hz)",
+    read=_read_sea,
     options=_NAMED.options,
     path=True,
 )
 _CLASSES = (*TURBULENCE_CLASSES, *(EXTREME + c for c in TURBULENCE_CLASSES))
 TURBULENCE = turbulence_kind(_CLASSES, number("%", minimum=0, maximum=100))
 _SPEED = number("m/s", minimum=0)
+
+
+def _read_current(written: str, folder: Path) -> Current | float:
+    if _names_deck(written):
+        return read_deck_sea(FILE.read(written, folder)).current or Current()
+    return Current() if str(written).lower() == STILL else _SPEED.read(written, folder)
+
+
+def _write_current(value: Path | str | float) -> str:
+    if isinstance(value, Path):
+        return value.as_posix()
+    return STILL if value == STILL else _SPEED.write(value)
+
+
 _CURRENT = replace(
     _SPEED,
-    expected=f"{_SPEED.expected}, or {STILL}",
-    read=lambda text, folder: STILL if str(text).lower() == STILL else _SPEED.read(text, folder),
-    write=lambda value: STILL if value == STILL else _SPEED.write(value),
+    expected=f"{_SPEED.expected}, {STILL}, or a deck (.fst)",
+    read=_read_current,
+    write=_write_current,
+    options=(STILL,),
+    path=True,
 )
 _PARKED = ("yaw_error", "blade_pitch", "azimuth")
 _SEA = {  # what a spectrum takes from the table
@@ -108,6 +136,7 @@ _SEA = {  # what a spectrum takes from the table
     "torsethaugen": ("significant_height", "peak_period"),
     "ochi_hubble": ("significant_height",),
     "white_noise": ("significant_height",),
+    "regular": ("significant_height", "peak_period"),
     "still": (),
 }
 _COLUMNS = (
@@ -130,7 +159,8 @@ _COLUMNS = (
         "Spectrum",
         "spectrum",
         _SPECTRUM,
-        "wave spectrum; deck: the deck's sea; reference: as recorded (REFERENCES)",
+        "wave spectrum; deck: the deck's sea; reference: as recorded (REFERENCES); regular: one"
+        " wave with the height Hs and the period Tp",
         "jonswap",
     ),
     Value("Hs", "significant_height", number("m", minimum=0), "significant wave height", None),
@@ -281,6 +311,8 @@ def _row_sea(row: dict[str, Any], band: tuple[float, float]) -> SeaState:
         for column in (c for c in _COLUMNS if c.key in sea and c.key != "gamma"):
             if sea[column.key] is None:
                 raise ValueError(f"{column.name} is missing")
+    if spectrum == "regular":
+        return regular_wave(row["significant_height"], row["peak_period"], row["heading"])
     if spectrum == "white_noise":
         sea["band"] = band
     sea["spreading_range"] = row["spreading_range"]
@@ -290,20 +322,31 @@ def _row_sea(row: dict[str, Any], band: tuple[float, float]) -> SeaState:
 def _row_current(row: dict[str, Any]) -> Current | None:
     if not (speed := row["current"]):
         return None
-    if speed == STILL:
-        return Current()
+    if isinstance(speed, Current):
+        return speed
     return Current(sub_surface=speed, sub_surface_heading=row["current_heading"])
 
 
-def _deck_sea(deck: Path | None, row: dict[str, Any]) -> list[SeaState]:
-    if any(row[key] for key in (*_SEA["jonswap"], "heading", "spreading")):
-        raise ValueError(
-            "the spectrum 'deck' takes Hs, Tp, Gamma, WaveDir and Spreading from the deck; write - "
-            "for them, or choose another spectrum"
-        )
-    found = read_deck(deck).sea if deck else None
+def _row_parked(row: dict[str, Any], wind_speed: float, given: set[str]) -> Parked | None:
+    """The rotor at rest; None in operation, and in calm air if it stands as in the deck."""
+    stopped = row["turbine"] != "operating"
+    parked = Parked(idling=row["turbine"] == "idling", **{key: row[key] for key in _PARKED})
+    if wind_speed > 0:
+        return parked if stopped else None
+    yawed = stopped and row["yaw_error"] != 0
+    return parked if yawed or given & {"blade_pitch", "azimuth"} else None
+
+
+def _deck_sea(deck: Path | None, row: dict[str, Any], given: set[str]) -> list[SeaState]:
+    found = read_deck_sea(deck) if deck else None
     if found is None or found.sea is None:
         raise ValueError("the spectrum 'deck' needs a study file whose Deck has a wave spectrum")
+    for key in given & {*_SEA["jonswap"], "heading", "spreading"}:
+        if row[key] != getattr(found.sea, key):
+            raise ValueError(
+                "the spectrum 'deck' takes Hs, Tp, Gamma, WaveDir and Spreading from the deck; "
+                "write - for them, or choose another spectrum"
+            )
     return [found.sea, *found.more_seas]
 
 
@@ -320,20 +363,22 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
     band = (contents["noise_low"], contents["noise_high"])
 
     def load_case(name, wind_speed, turbulence, line, **more):
-        seas = _deck_sea(deck, more) if more["spectrum"] == FROM_DECK else [_row_sea(more, band)]
-        turbine = more["turbine"]
-        parked = turbine != "operating" and (
-            wind_speed > 0 or any(more[key] != getattr(Parked, key) for key in _PARKED)
-        )
+        given = {key for key in more if (line, key) in contents.cells}
+        spectrum = more["spectrum"]
+        if isinstance(spectrum, Path):
+            seas = _deck_sea(spectrum, more, given)
+        elif spectrum == FROM_DECK:
+            seas = _deck_sea(deck, more, given)
+        else:
+            seas = [_row_sea(more, band)]
+        parked = _row_parked(more, wind_speed, given)
         return LoadCase(
             name=name or f"line {line}",
             wind_speed=wind_speed,
             turbulence=turbulence or None,
             sea=seas[0],
             more_seas=tuple(seas[1:]),
-            parked=Parked(idling=turbine == "idling", **{key: more[key] for key in _PARKED})
-            if parked
-            else None,
+            parked=parked,
             yaw_error=more["yaw_error"] if wind_speed > 0 and not parked else 0.0,
             current=_row_current(more),
             **{
@@ -351,7 +396,8 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
         if any(getattr(first, k) != getattr(row, k) for k in ("operation", "yaw_error", "shear")):
             text = f"two rows are named {row.name!r} but have different winds"
             contents.problem("cases", f"{text}; seas of one load case share its wind", row.line)
-        if row.hours not in (0.0, first.hours) or row.safety not in (0.0, 1.0, first.safety):
+        safety = row.safety if (row.line, "safety") in contents.cells else first.safety
+        if row.hours not in (0.0, first.hours) or safety not in (0.0, first.safety):
             text = f"two rows are named {row.name!r} but have different Hours or Safety"
             contents.problem("cases", f"{text}; give each load case its own name", row.line)
         if first is not row:

@@ -226,7 +226,9 @@ def channel_name(line: int, **values: Any) -> ChannelName:
     return row
 
 
-def read_references(contents: Contents, channels: tuple[ChannelName, ...]) -> tuple[tuple[Reference, ...], tuple[DecayReference, ...]]:
+def read_references(
+    contents: Contents, channels: tuple[ChannelName, ...]
+) -> tuple[tuple[Reference, ...], tuple[DecayReference, ...]]:
     """References of a study; problems are added to its contents.
 
     Load cases with the spectrum "reference" receive that of their first reference.

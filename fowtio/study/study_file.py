@@ -18,6 +18,7 @@ from fowtio.formats.deck.farm import FARM_SUFFIX
 from fowtio.formats.deck.qtf import DRIFT_USES, SURFACE_DRAG
 from fowtio.formats.hydro.wamit import FREQUENCIES
 from fowtio.formats.openfast.linearisation import has_free_generator
+from fowtio.formats.series.channels import ChannelName
 from fowtio.formats.text import find_paths
 from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.study.farm import FARM, FarmLayout, deck_layout, read_layout
@@ -59,8 +60,13 @@ from fowtio.study.parts import (
     read_members,
     rotor_entry,
 )
-from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, channel_name, read_references
-from fowtio.formats.series.channels import ChannelName
+from fowtio.study.references import (
+    REFERENCE_TABLES,
+    DecayReference,
+    Reference,
+    channel_name,
+    read_references,
+)
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.settings import DEL_METHODS, MINIMUM_COUNTS, Settings

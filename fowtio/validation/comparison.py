@@ -26,8 +26,6 @@ from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import entry_point, log
 from fowtio.results.checks import assembly_alerts, loads_alerts
-from fowtio.validation.explanation import differences
-from fowtio.validation.regular import model_raos, regular_figures, regular_frequency
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import mean_error
 from fowtio.validation.evaluation import (
@@ -37,11 +35,13 @@ from fowtio.validation.evaluation import (
     unable_to_pass,
     with_checks,
 )
+from fowtio.validation.explanation import differences
 from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
 from fowtio.validation.reference.records import LIMIT, Records, reference_records
 from fowtio.validation.reference.rotor_wind import recorded_winds
 from fowtio.validation.reference.solver_raos import is_solver_file, solver_columns
 from fowtio.validation.reference.wind_field import SAME, start_in_field
+from fowtio.validation.regular import model_raos, regular_figures, regular_frequency
 from fowtio.validation.replay.record_checks import HINT, check_constant, check_records
 from fowtio.validation.replay.responses import (
     Replay,
@@ -56,13 +56,13 @@ from fowtio.validation.results import (
     MEAN,
     NAN,
     REGULAR,
-    RegularValidation,
     SPECTRA,
     STATISTICS,
     WAVES,
     ChannelComparison,
     ChannelErrors,
     ComparedHistories,
+    RegularValidation,
     SpectralValidation,
     Validation,
 )

@@ -56,6 +56,7 @@ class DecayComparison:
     channel: str = internal()
     unit: str
     file: str
+    description: str = internal()
     wind_speed: float = quantity("m/s")
     time: np.ndarray = internal()
     motion: np.ndarray = internal()
@@ -163,6 +164,7 @@ def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayCom
         channel=channel,
         unit=unit,
         file=str(reference.file),
+        description=series.description,
         wind_speed=reference.wind_speed,
         time=series.time,
         motion=motion,

@@ -25,7 +25,14 @@ from fowtio.validation.criteria import (
 from fowtio.validation.reference.counting import SampleStatistics
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import uniform_spectra
-from fowtio.validation.results import REGULAR, SPECTRA, TABLE, WAVES, ChannelComparison, ChannelErrors
+from fowtio.validation.results import (
+    REGULAR,
+    SPECTRA,
+    TABLE,
+    WAVES,
+    ChannelComparison,
+    ChannelErrors,
+)
 from model.loads.statistics import ESTIMATES, Statistics
 from model.timeseries.errors import deviation_interval, seen_by_record
 from model.timeseries.sampling import half_width, ratio

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
 
 import numpy as np
 
@@ -49,6 +49,36 @@ class _Omission:
     ranges: tuple[str, ...] = (MEAN, SLOW, WAVE, FAST)
 
 
+_ASSUMED = {  # by the name of a condition that a record did not tell
+    "current": _Omission("The current was assumed.", f"Ptfm.*|{_TENSIONS}", (MEAN, SLOW)),
+    "wave heading": _Omission("The wave heading was assumed.", ".*", (WAVE,)),
+    "wave spreading": _Omission("Long-crested waves were assumed.", _LATERAL, (WAVE,)),
+    "wind": _Omission("Calm air was assumed.", "PtfmSurge|PtfmPitch|TwrBsMyt", (MEAN,)),
+    "wind shear": _Omission("The wind shear was assumed.", "Root.*|YawBrM.*", (MEAN, WAVE)),
+    "yaw error": _Omission("The yaw error was assumed to be zero.", _LATERAL, (MEAN, SLOW)),
+    "rotor state": _Omission("The state of the rotor was assumed.", ".*"),
+    "blade pitch": _Omission("The pitch of the parked blades was assumed.", "Root.*"),
+}
+
+
+def with_assumptions(comparison: Validation, assumed: Iterable[str]) -> Validation:
+    """Add to each difference those assumed conditions, given by name, that can cause it."""
+    omissions = [_ASSUMED[name] for name in assumed if name in _ASSUMED]
+    explained = (
+        replace(d, omissions=(*_causes(omissions, d.check.channel, d.ranges), *d.omissions))
+        for d in comparison.differences
+    )
+    return replace(comparison, differences=tuple(explained))
+
+
+def _causes(omissions: Iterable[_Omission], channel: str, ranges: frozenset[str]) -> list[str]:
+    return [
+        omission.text
+        for omission in omissions
+        if re.fullmatch(omission.channels, channel) and ranges.intersection(omission.ranges)
+    ]
+
+
 def differences(
     comparison: Validation, prediction: LoadCaseResult, alerts: Sequence[Alert]
 ) -> tuple[Difference, ...]:
@@ -66,17 +96,23 @@ def differences(
         band, ranges, evidence = _evidence(comparison, prediction, channel, check)
         hints = (f for f in comparison.findings if (f.severity, f.subject) == (HINT, channel.name))
         evidence = " ".join([evidence, *(hint.text for hint in hints)])
-        causes = [
-            omission.text
-            for omission in omissions
-            if re.fullmatch(omission.channels, channel.name) and ranges & set(omission.ranges)
-        ]
+        causes = _causes(omissions, channel.name, frozenset(ranges))
         if _agrees_in_replay(channel, check):
             evidence += " It is within the tolerance in the replay of the recorded inputs."
-            causes = ["The prediction is linearised, and the record is one sample of its load case."]
+            causes = [
+                "The prediction is linearised, and the record is one sample of its load case."
+            ]
         causes += [f"See the warning {a.code}." for a in alerts if _concerns(a, channel.name)]
         unique = tuple(dict.fromkeys(causes))
-        explained.append(Difference(check=check, band=band, evidence=evidence, omissions=unique))
+        explained.append(
+            Difference(
+                check=check,
+                band=band,
+                ranges=frozenset(ranges),
+                evidence=evidence,
+                omissions=unique,
+            )
+        )
     return tuple(sorted(explained, key=lambda d: _seriousness(d.check), reverse=True))
 
 
@@ -140,7 +176,9 @@ def _excess(
         is_inside = hertz == hertz.clip(*comparison.band)
         return np.where(is_inside, error, 0.0) ** 2 * comparison.estimate.input_spectrum
     is_simulated = check.stage == REPLAY and replay.each
-    model = np.nan_to_num((replay.spectrum if is_simulated else comparison.predicted_spectrum)[:, k])
+    model = np.nan_to_num(
+        (replay.spectrum if is_simulated else comparison.predicted_spectrum)[:, k]
+    )
     excess = np.sign(check.error) * (model - reference)
     if check.quantity == "equivalent":  # the single-moment method of Larsen and Lutes (1991)
         excess *= hertz ** (2 / prediction.statistics.select([channel.name]).exponent[0])

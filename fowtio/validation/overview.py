@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from math import isfinite
 
 from fowtio.alerts import ATTENTION, FAIL, FAILED, INCONCLUSIVE, PASS
 from fowtio.report.document import HeatMap, Shade
 from fowtio.report.table import Table, columns
 from fowtio.study.references import CALIBRATION
-from fowtio.validation.criteria import DECAY, RAO, Check
+from fowtio.validation.criteria import DECAY, NOT_EVALUATED, PREDICTION, RAO, REPLAY, Check
 from fowtio.validation.figures import error_text
 from fowtio.validation.results import Case
 
 _STAGES = {RAO: "RAOs", DECAY: "decay tests"}
+_GROUPS = {RAO: "waves", PREDICTION: "prediction", REPLAY: "replay", DECAY: "decay"}
+_ROWS = ("rao", "mean", "std", "equivalent", "same_waves", "period", "damping")
 _LEGEND = {
     "low": "pass, up to ⅓ of the tolerance",
     "medium": "up to ⅔",
@@ -42,6 +45,36 @@ def heat_map(cases: Sequence[Case], stage: str) -> HeatMap:
         columns=labels if stage == DECAY else list(dict.fromkeys(c.channel for c in checks)),
         legend=_LEGEND,
     )
+
+
+def main_heat_map(cases: Sequence[Case], channels: Sequence[str]) -> HeatMap:
+    """Return the errors of some channels for the first page; of several cases, the worst."""
+    worst: dict[tuple[str, str, str], tuple[Check, str]] = {}
+    for stage, group in _GROUPS.items():
+        checks = ((c, case.title) for case in cases for c in case.checks if c.stage == stage)
+        for check, title in sorted(checks, key=lambda pair: _ROWS.index(pair[0].quantity)):
+            if check.negligible or (check.channel not in channels and stage != DECAY):
+                continue
+            key = group, check.label, check.channel
+            if key not in worst or _badness(check) > _badness(worst[key][0]):
+                worst[key] = check, title
+    cells = {}
+    for key, (check, title) in worst.items():
+        shade = _shade(check)
+        cells[key] = replace(shade, tip=f"{title}, {shade.tip}")
+    scope = f"Each cell shows the worst of {len(cases)} cases. " if len(cases) > 1 else ""
+    return HeatMap(
+        title="Errors of the main channels in per cent",
+        caption=f"{scope}A plus sign means that fowtio is above the reference. The prediction uses"
+        " only the load case, and the replay the recorded waves and wind.",
+        cells=cells,
+        columns=list(dict.fromkeys([*channels, *(channel for *_, channel in cells)])),
+        legend=_LEGEND,
+    )
+
+
+def _badness(check: Check) -> tuple[int, float]:
+    return (NOT_EVALUATED, PASS, INCONCLUSIVE, FAIL).index(check.verdict), abs(check.error)
 
 
 def tolerances(cases: Sequence[Case]) -> Table | None:

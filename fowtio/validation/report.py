@@ -2,26 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import FAIL, counted, first_few, notes_of
+from fowtio import __version__
+from fowtio.alerts import FAIL, INCONCLUSIVE, counted, first_few, notes_of
 from fowtio.atomic import atomic_file, slug
-from fowtio.report.document import (
-    Block,
-    Bullets,
-    Card,
-    Cover,
-    Document,
-    Figures,
-    Rows,
-    Section,
-    Sheet,
-)
+from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Rows, Section, Sheet
+from fowtio.report.drawing import Drawing
 from fowtio.report.provenance import input_table
 from fowtio.report.table import Table, columns
 from fowtio.report.workbook import Numbers
@@ -30,12 +22,21 @@ from fowtio.results.inputs import input_files, repeat_command
 from fowtio.results.report.check_and_modes import model_contents
 from fowtio.results.tables import assumptions, conditions_label
 from fowtio.study.references import CALIBRATION, VALIDATION
-from fowtio.validation import tables
+from fowtio.study.study_file import Study
+from fowtio.validation import overlays, tables
 from fowtio.validation.criteria import DECAY, PREDICTION, RAO, REPLAY, Check, largest
-from fowtio.validation.figures import drawings, error_text
-from fowtio.validation.overview import heat_map, tolerances
+from fowtio.validation.figures import drawings
+from fowtio.validation.inference import report as inferred
+from fowtio.validation.overview import heat_map, main_heat_map, tolerances
 from fowtio.validation.results import Case, SpectralValidation, Validation, as_flag
-from fowtio.validation.statements import CRITERIA, METHOD, headline, limits
+from fowtio.validation.statements import (
+    CRITERIA,
+    METHOD,
+    brief_verdict,
+    headline,
+    limits,
+    reference_program,
+)
 from fowtio.validation.study import StudyValidation
 
 MEANING = {
@@ -56,6 +57,7 @@ MEANING = {
     ),
     "interval": "95 % interval of prediction.std_error that the length of the records allows",
 }
+_DETAILED_CASES = 8  # have figures of all channels; a report with more would be too large to send
 _SIGNATURES = Table(
     name="signatures",
     title="Signatures",
@@ -70,30 +72,41 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
     assert source is not None  # references belong to a study file
     fitted = study.cases(CALIBRATION)
     cases = study.cases() + fitted
-    verdicts = [headline(study.cases()), *([headline(fitted, CALIBRATION)] if fitted else [])]
+    verdicts = [brief_verdict(study), *([headline(fitted, CALIBRATION)] if fitted else [])]
     deck = f", OpenFAST deck {source.deck.path.name}" if source.deck else ""
     return Document(
         name="validation",
-        title=source.study.title or source.study.path.stem,
+        title=_title(study, source.study),
         cover=Cover(
             kind="Validation report",
             origin=f"Study {source.study.path.name}{deck}",
             commission=source.study.commission,
             lead=_lead(study),
             verdicts=verdicts,
-            cards=_cards(study.cases()),
-            tables=[heat_map(cases, RAO), heat_map(cases, PREDICTION), tables.summary(cases)],
+            portrait=Figures(names=[_portrait(study)]),
+            tables=[
+                main_heat_map(study.cases() or fitted, overlays.main_channels(study.comparisons))
+            ],
+            one_page=True,
             inputs=inputs,
             command=repeat_command(study.assembly, "validate", "validation"),
         ),
         alerts=study.alerts,
         summary=[
+            inferred.conditions_table(study.inferred),
+            inferred.assumptions(study.inferred) or None,
+            Bullets("", inferred.remarks(study.inferred)),
             tables.findings(cases),
             tables.summary(cases),
+            _largest_difference(study),
             *(f"{v.title}. {v.reason}" for v in verdicts[::-1]),
         ],
         sections=_sections(study, cases),
-        drawings=lambda: drawings(study.comparisons, study.decays),
+        closing=[f"To change the conditions, edit {source.study.path} and validate that study."]
+        if study.inferred
+        else (),
+        files=[source.study.path] if study.inferred else (),
+        drawings=partial(_drawings, study),
         sheets=_sheets(study, cases, inputs),
         attachments={
             f"{slug(c.title)}_{c.kind}.csv": partial(_write_csv, tables.spectra_numbers(c))
@@ -109,19 +122,60 @@ def _validation_first(study: StudyValidation) -> list[Validation]:
     return sorted(study.comparisons, key=lambda c: c.reference.use == CALIBRATION)
 
 
+def _title(validation: StudyValidation, study: Study) -> str:
+    title, program = study.title or study.path.stem, reference_program(validation)
+    is_file_name = study.deck is not None and title == study.deck.stem
+    return f"fowtio against {program}: {title}" if is_file_name and program else title
+
+
 def _lead(study: StudyValidation) -> str:
     counts = {use: len(study.cases(use)) for use in (VALIDATION, CALIBRATION)}
     cases = " and ".join(counted(n, f"{use} case") for use, n in counts.items() if n)
-    by_openfast = ["OpenFAST" in comparison.description for comparison in study.comparisons]
-    reference = "OpenFAST" if by_openfast and all(by_openfast) else "reference data"
-    compared = {comparison.case for comparison in study.comparisons}
-    others = [case.name for case in study.assembly.cases if case.name not in compared]
-    scope = f" The verdict does not cover {first_few(others)}." if others else ""
-    return (
-        f"This report compares the frequency-domain model with {reference} in {cases}. The"
-        " prediction is the result of fowtio run. The replay uses the recorded waves and wind."
-        f"{scope}"
-    )
+    records = sum(len(comparison.files) for comparison in study.comparisons) + len(study.decays)
+    sentences = [
+        f"This report compares the frequency-domain model of fowtio {__version__} with"
+        f" {reference_program(study) or 'reference data'} in {cases}, from"
+        f" {counted(records, 'record')}."
+    ]
+    if others := study.cases_without_reference:
+        sentences.append(f"The verdict does not cover {first_few(others)}.")
+    if inferred.assumptions(study.inferred):
+        sentences.append("Section 1 lists the conditions that had to be assumed.")
+    return " ".join(sentences)
+
+
+def _spectral(study: StudyValidation) -> list[SpectralValidation]:
+    return [c for c in _validation_first(study) if isinstance(c, SpectralValidation)]
+
+
+def _portrait(study: StudyValidation) -> str:
+    """Return the name of the first figure: that of the load case with the longest records."""
+    if spectral := _spectral(study):
+        validating = [c for c in spectral if c.reference.use == VALIDATION] or spectral
+        return overlays.overlay_name(max(validating, key=lambda c: len(c.files) * c.duration))
+    return overlays.IN_REGULAR_WAVES
+
+
+def _drawings(study: StudyValidation) -> Iterator[Drawing]:
+    program = reference_program(study) or "reference"
+    yield from (overlays.overlay(comparison, program) for comparison in _spectral(study))
+    yield from overlays.regular_waves(study.comparisons, program)
+    yield from overlays.over_wind_speed(study, program)
+    worst_first = sorted(study.comparisons, key=lambda c: -sum(k.verdict == FAIL for k in c.checks))
+    yield from drawings(worst_first[:_DETAILED_CASES], study.decays)
+
+
+def _largest_difference(study: StudyValidation) -> str | None:
+    """Return the explanation of the worst failure, of a main channel if one fails."""
+    main = overlays.main_channels(study.comparisons)
+    failed = {
+        d: c.title for c in study.comparisons for d in c.differences if d.check.verdict == FAIL
+    }
+    if not failed:
+        return None
+    worst = max(failed, key=lambda d: (d.check.channel in main, abs(d.check.error)))
+    error = f"{worst.check.channel} fails in {failed[worst]}: {tables.staged_error(worst.check)}."
+    return " ".join([error, worst.evidence, *worst.omissions])
 
 
 def _largest_errors(cases: Sequence[Case]) -> dict[str, tuple[str, Check]]:
@@ -130,17 +184,6 @@ def _largest_errors(cases: Sequence[Case]) -> dict[str, tuple[str, Check]]:
     quantities = dict.fromkeys(check.quantity for check in titles)
     found = [largest(c for c in titles if c.quantity == quantity) for quantity in quantities]
     return {check.quantity: (titles[check], check) for check in found if check}
-
-
-def _cards(cases: Sequence[Case]) -> list[Card]:
-    return [
-        Card(
-            label=f"Largest {check.label} error",
-            value=f"{error_text(check)} %",
-            note=f"{check.channel} in {title}: {check.verdict}",
-        )
-        for title, check in _largest_errors(cases).values()
-    ]
 
 
 def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
@@ -156,15 +199,31 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         Bullets("Assumptions", assumptions(study.assembly)),
         Bullets("Notes on the input", notes_of(assembly_alerts(study.assembly))),
     ]
+    portrait = _portrait(study)
     raos: list[Block] = []
+    if portrait != overlays.IN_REGULAR_WAVES:
+        raos.append(Figures(names=[overlays.IN_REGULAR_WAVES]))
     for comparison in comparisons:
         raos += [tables.rao_table(comparison), Figures(group=f"RAOs {comparison.title}")]
+    conditions: list[Block] = [
+        inferred.conditions_table(study.inferred),
+        inferred.origins_table(study.inferred),
+        Bullets("Remarks on the input files", inferred.remarks(study.inferred)),
+    ]
+    heat_maps = [heat_map(cases, stage) for stage in (RAO, PREDICTION, REPLAY, DECAY)]
     return [
-        Section("Response amplitude operators", raos),
+        Section("Conditions of the records", conditions),
+        Section("Statistics over the wind speed", [Figures(names=[overlays.OVER_WIND])]),
         Section(
-            "Errors of replay and decay tests" if decays else "Errors of the replay",
-            [heat_map(cases, s) for s in (REPLAY, DECAY)],
+            "Errors of all channels",
+            [headline(study.cases()).reason, tables.summary(cases), *heat_maps],
         ),
+        Section(
+            "Differences and their causes",
+            [tables.differences(comparisons, FAIL) or "No channel of a load case fails."],
+            fold=[tables.differences(comparisons, INCONCLUSIVE)],
+        ),
+        Section("Response amplitude operators", raos),
         Section("Model", model),
         Section(
             "Acceptance criteria",
@@ -185,8 +244,10 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
 
 def _case_section(study: StudyValidation, comparison: Validation) -> Section:
     conditions = ("Conditions", conditions_label(study.assembly.named_case(comparison.case)))
+    overlay = overlays.overlay_name(comparison)
     content: list[Block] = [
         Rows("Reference data", [conditions, *tables.provenance(comparison)]),
+        None if overlay == _portrait(study) else Figures(names=[overlay]),
         *(table for table in comparison.tables if table.name != "validation_rao"),
         Figures(group=f"validation {comparison.title}"),
     ]
@@ -198,6 +259,11 @@ def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path
     sheets: list[Sheet] = [
         ("Overview", [tables.summary(cases)]),
         ("Checks", [tables.all_checks(cases)]),
+        ("Differences", [tables.differences(study.comparisons, v) for v in (FAIL, INCONCLUSIVE)]),
+        (
+            "Conditions",
+            [inferred.conditions_table(study.inferred), inferred.origins_table(study.inferred)],
+        ),
         ("Reference data", [tables.findings(cases)]),
     ]
     for c in _validation_first(study):
@@ -240,6 +306,9 @@ def _data(study: StudyValidation) -> dict:
         },
         "criteria": CRITERIA,
         "limits": limits(study),
+        "reference_program": reference_program(study) or None,
+        "conditions": [inferred.conditions_data(case) for case in study.inferred],
+        "not_compared": [{"files": n.files, "reason": str(n.error)} for n in study.not_compared],
         "references": references,
         "decays": {d.channel: d for d in study.decays},
         "decay_tests": [{"channel": d.channel, "result": d} for d in study.decays],
@@ -262,6 +331,7 @@ def _reference(comparison: Validation) -> dict:
         "channels_without_counterpart": comparison.unmatched,
         "channels_missing": comparison.missing,
         "findings": comparison.findings,
+        "differences": comparison.differences,
         "prediction_duration": comparison.prediction_duration,
         "replay_takes_from_reference": spectral.replay.from_reference if spectral else (),
         "averages": spectral and spectral.estimate.averages,

@@ -60,6 +60,8 @@ class Difference:
     ----------
     band : (float, float) or None
         The narrowest range of frequencies with two thirds of the difference [Hz].
+    ranges : frozenset of str
+        Whether it is static, or lies below, at or above the wave frequencies.
     evidence : str
         What the spectra and the replay show.
     omissions : tuple of str
@@ -68,6 +70,7 @@ class Difference:
 
     check: Check
     band: tuple[float, float] | None = quantity("Hz")
+    ranges: frozenset[str] = internal()
     evidence: str
     omissions: tuple[str, ...]
 

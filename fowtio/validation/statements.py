@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from textwrap import shorten
 
-from fowtio.alerts import INCONCLUSIVE, VERDICTS, Verdict, counted
+from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, VERDICTS, Verdict, counted, first_few
 from fowtio.report.quantities import SECONDARY
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
 from fowtio.validation.criteria import (
@@ -21,9 +22,13 @@ from fowtio.validation.criteria import (
 )
 from fowtio.validation.figures import error_text
 from fowtio.validation.reference.records import LIMIT
-from fowtio.validation.results import MEAN, SPECTRA, TABLE, Case, Validation, verdict_of
+from fowtio.validation.results import MEAN, REGULAR, SPECTRA, TABLE, Case, Validation, verdict_of
 from fowtio.validation.study import StudyValidation
 
+_PROGRAM = re.compile(
+    r"\b(OpenFAST|FAST|HAWC2|Bladed|OrcaFlex|QBlade|RAFT)\b"
+    r"(?:(?: \(?(?:OpenFAST-)?v?|, compiled .*? at commit v)(\d+(?:\.\d+)+))?"
+)
 COLOURS = {verdict: result for result, verdict in VERDICTS.items()}
 CRITERIA = (
     (
@@ -82,7 +87,8 @@ METHOD = (
     (
         "The reference data are checked for signs, units, scale, gaps, time shifts, wave-probe"
         " position, wave height and period, and duplicates. Most of these checks need the"
-        " wave elevation."
+        " wave elevation. A sign or unit counts as wrong only if its correction fits the quantity"
+        " and makes the channel agree."
     ),
 )
 
@@ -113,6 +119,41 @@ def headline(cases: Sequence[Case], use: str = VALIDATION) -> Verdict:
     return Verdict(result=COLOURS[verdict], title=f"{title}: {verdict}", reason=" ".join(parts))
 
 
+def brief_verdict(study: StudyValidation) -> Verdict:
+    """Return the verdict on the validation cases for a reader who sees only the first page."""
+    cases = study.cases()
+    checks = [c for case in cases for c in case.checks if c.verdict != NOT_EVALUATED]
+    count = Counter(check.verdict for check in checks)
+    parts = [f"{count[PASS]} of {len(checks)} checks are within their tolerances."]
+    if not cases:
+        parts = [headline(cases).reason]
+    if count[INCONCLUSIVE]:
+        parts.append(f"The records leave {counted(count[INCONCLUSIVE], 'check')} undecided.")
+    if failed := Counter(check.channel for check in checks if check.verdict == FAIL):
+        channels = first_few(name for name, _ in failed.most_common())
+        parts.append(f"{count[FAIL]} {'fail' if count[FAIL] > 1 else 'fails'}, in {channels}.")
+    if wrong := [case.title for case in cases if case.has_errors]:
+        parts.append(f"The reference data have errors in {first_few(wrong)}.")
+    if left_out := sum(len(records.files) for records in study.not_compared):
+        parts.append(f"{counted(left_out, 'record')} could not be compared.")
+    title = f"Validation: {study.verdict}"
+    return Verdict(result=COLOURS[study.verdict], title=title, reason=" ".join(parts))
+
+
+def reference_program(study: StudyValidation) -> str:
+    """Return the name and version of the program that made all records; empty if unknown."""
+    descriptions = [c.description for c in study.comparisons] + [
+        d.description for d in study.decays
+    ]
+    matches = [_PROGRAM.search(text) for text in descriptions]
+    names = {match[1] if match else "" for match in matches}
+    versions = {match[2] for match in matches if match}
+    if len(names) > 1 or "" in names:
+        return ""
+    version = versions.pop() if len(versions) == 1 else None
+    return f"{names.pop()} {version}" if version else names.pop()
+
+
 def limits(study: StudyValidation) -> list[str]:
     """Return what the validation does not show."""
     found = [
@@ -122,8 +163,7 @@ def limits(study: StudyValidation) -> list[str]:
     ]
     if fitted := [case.title for case in study.cases(CALIBRATION)]:
         found.append(f"Agreement with the calibration cases is no validation: {'; '.join(fitted)}.")
-    compared = {c.case for c in study.comparisons}
-    if others := [case.name for case in study.assembly.cases if case.name not in compared]:
+    if others := study.cases_without_reference:
         count, listed = counted(len(others), "load case"), shorten(", ".join(others), 200)
         found.append(f"No reference exists for {count} of the study: {listed}.")
     titles: dict[str, list[str]] = {}
@@ -136,6 +176,8 @@ def limits(study: StudyValidation) -> list[str]:
 def _limits_of(comparison: Validation) -> Iterator[str]:
     if comparison.reference.gives_spectrum:
         yield "the wave spectrum of the load case was estimated from the reference"
+    if comparison.kind == REGULAR:
+        yield "the RAO is that of the first harmonic, and there is no replay"
     if comparison.kind == MEAN:
         yield "the records have no waves or turbulence, so only the static equilibrium is compared"
     if comparison.kind == SPECTRA:

@@ -3,33 +3,37 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import dataclass, replace
-from math import inf
-from typing import TypeVar
 from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from functools import partial
+from math import inf
 from pathlib import Path
+from typing import TypeVar
 
-from fowtio.alerts import PASS, Alert, by_severity, concerning, require_plausible
-from fowtio.analysis.load_case_points import OperatingPoints
-from fowtio.errors import CaseError, Problem
-from fowtio.results.checks import assembly_alerts
-from fowtio.study.building.model import build
-from fowtio.alerts import INCONCLUSIVE, WARNING
-from fowtio.analysis.load_case_points import assemble_model
-from fowtio.errors import FormatError, FowtioError
+from fowtio.alerts import (
+    INCONCLUSIVE,
+    PASS,
+    WARNING,
+    Alert,
+    by_severity,
+    concerning,
+    require_plausible,
+)
+from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
+from fowtio.errors import CaseError, FormatError, FowtioError, Problem
 from fowtio.parallel import workers
 from fowtio.progress import entry_point
-from fowtio.study.study_file import load
-from fowtio.validation.inference.study import InferredCase, infer_study
-from fowtio.validation.replay.responses import ReplayError
-from fowtio.validation.results import NotCompared
+from fowtio.results.checks import assembly_alerts
+from fowtio.study.building.model import build
 from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Reference
-from fowtio.study.study_file import Study
+from fowtio.study.study_file import Study, load
 from fowtio.validation.comparison import validate
 from fowtio.validation.decay import DecayComparison, compare_decay
+from fowtio.validation.explanation import with_assumptions
+from fowtio.validation.inference.study import InferredCase, infer_study
 from fowtio.validation.reference.records import check_recorded_sea
-from fowtio.validation.results import Case, Validation, verdict_of
+from fowtio.validation.replay.responses import ReplayError
+from fowtio.validation.results import Case, NotCompared, Validation, verdict_of
 from fowtio.validation.tables import channel_tables
 from model.describe import brief_repr
 
@@ -75,6 +79,14 @@ class StudyValidation:
     def cases(self, use: str = VALIDATION) -> list[Case]:
         """Return the references and decay tests of validation or of calibration."""
         return [case for case in self.evidence if case.use == use]
+
+    @property
+    def cases_without_reference(self) -> list[str]:
+        """The names of the study's own load cases that were not compared."""
+        if self.inferred:
+            return []
+        compared = {comparison.case for comparison in self.comparisons}
+        return [case.name for case in self.assembly.cases if case.name not in compared]
 
     @property
     def verdict(self) -> str:
@@ -145,8 +157,13 @@ def validate_records(
     paths = [records] if isinstance(records, str | Path) else records
     inferred = infer_study(load(model), paths, Path(folder), discard=discard, tolerance=tolerance)
     validation = validate_study(inferred.study, quadratic_drag=quadratic_drag, jobs=jobs)
-    not_compared = (*inferred.not_compared, *validation.not_compared)
-    return replace(validation, inferred=inferred.cases, not_compared=not_compared)
+    assumed = {case.name: case.assumptions for case in inferred.cases}
+    return replace(
+        validation,
+        comparisons=tuple(with_assumptions(c, assumed[c.case]) for c in validation.comparisons),
+        not_compared=(*inferred.not_compared, *validation.not_compared),
+        inferred=inferred.cases,
+    )
 
 
 def validate_study(study: Study, *, quadratic_drag: bool = True, jobs: int = 1) -> StudyValidation:
@@ -168,7 +185,9 @@ def validate_study(study: Study, *, quadratic_drag: bool = True, jobs: int = 1) 
         raise CaseError([Problem(text, study.path)])
     assembly, errors = _assembled(study)
     require_plausible(alert for alert in assembly_alerts(assembly) if not alert.states)
-    outcomes: list[Outcome] = [NotCompared(r.files, errors[r.case]) for r in rows if r.case in errors]
+    outcomes: list[Outcome] = [
+        NotCompared(r.files, errors[r.case]) for r in rows if r.case in errors
+    ]
     pieces: list[tuple[OperatingPoints, Reference | DecayReference]] = [
         (assembly.with_cases([assembly.named_case(row.case)]), row)
         for row in rows

@@ -15,9 +15,10 @@ from fowtio.formats.series.record import file_name
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.table import Table, columns, table_of, table_of_records
 from fowtio.report.workbook import Numbers
-from fowtio.validation.criteria import DECAY, PREDICTION, RAO, REPLAY, largest, worst
+from fowtio.validation.criteria import DECAY, PREDICTION, RAO, REPLAY, Check, largest, worst
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.figures import error_text
+from fowtio.validation.replay.record_checks import HINT
 from fowtio.validation.results import (
     MEAN,
     TABLE,
@@ -38,11 +39,14 @@ def summary(cases: Sequence[Case]) -> Table:
     """Return the verdict and the largest error of each case."""
     occurring = {check.verdict for case in cases for check in case.checks}
     verdicts = (PASS, INCONCLUSIVE, FAIL) if INCONCLUSIVE in occurring else (PASS, FAIL)
+    present = {check.stage for case in cases for check in case.checks}
+    groups = {"RAO": {RAO}, "prediction": {PREDICTION, DECAY}, "replay": {REPLAY}}
+    groups = {name: stages for name, stages in groups.items() if stages & present}
     rows = []
     for case in cases:
         counts = [float(sum(c.verdict == v for c in case.checks)) for v in verdicts]
         errors = []
-        for stages in ((RAO,), (PREDICTION, DECAY), (REPLAY,)):
+        for stages in groups.values():
             c = largest(c for c in case.checks if c.stage in stages)
             errors.append(f"{error_text(c)} %, {c.label} {c.channel}" if c else "–")
         verdict = verdict_of([case])
@@ -52,7 +56,7 @@ def summary(cases: Sequence[Case]) -> Table:
     headings = columns(
         "Case | Use | Verdict",
         *(f"{verdict.capitalize()} [:.0f]" for verdict in verdicts),
-        "Largest error, RAO | Largest error, prediction | Largest error, replay",
+        *(f"Largest error, {name}" for name in groups),
     )
     return Table(
         name="verdicts_by_case",
@@ -213,12 +217,48 @@ def _decay_cells(d: DecayComparison) -> dict[str, object]:
 
 def findings(cases: Sequence[Case]) -> Table | None:
     """Return the remarks on the reference data, None without any."""
-    rows = [(c.title, f.severity, f.subject, f.text) for c in cases for f in c.findings]
+    rows = [
+        (c.title, f.severity, f.subject, f.text)
+        for c in cases
+        for f in c.findings
+        if f.severity != HINT
+    ]
     headings = columns("Case | Severity | Subject | Finding")
     heading = "Remarks on the reference data"
     if not rows:
         return None
     return Table(name="findings", title=heading, columns=headings, rows=tuple(rows))
+
+
+def differences(comparisons: Sequence[Validation], verdict: str) -> Table | None:
+    """Return the channels whose worst check has a verdict, with their explanations."""
+    rows = [
+        {
+            "Case": comparison.title,
+            "Channel": difference.check.channel,
+            "Error": staged_error(difference.check),
+            "Evidence": difference.evidence,
+            "Known omissions and assumptions": " ".join(difference.omissions) or "None applies.",
+        }
+        for comparison in comparisons
+        for difference in comparison.differences
+        if difference.check.verdict == verdict
+    ]
+    if not rows:
+        return None
+    title = (
+        "Channels that fail" if verdict == FAIL else "Differences within the sampling uncertainty"
+    )
+    note = "An omission explains a difference only if the reference includes that effect."
+    return table_of_records(f"differences_{verdict}", title, rows, note)
+
+
+def staged_error(check: Check) -> str:
+    """Return the error of a check with its quantity and stage."""
+    if not np.isfinite(check.error):
+        return check.label
+    stage = "" if check.stage == RAO else f", {check.stage}"
+    return f"{error_text(check, 0)} % ({check.label}{stage})"
 
 
 def provenance(comparison: Validation) -> list[tuple[str, str]]:

@@ -109,7 +109,8 @@ def wave_heading(
         return None
     rate = 1j * omega[:, None, None]
     added_mass, damping = (
-        interpolate(omega, hydro.omega, matrix) for matrix in (hydro.added_mass, hydro.damping)
+        interpolate(omega, hydro.omega, matrix)
+        for matrix in (hydro.added_mass, hydro.radiation_damping)
     )
     receptance = np.linalg.pinv(rate**2 * (mass + added_mass) + rate * damping)[:, :2]
     force = excitation_at(hydro, omega, headings) * amplitudes[used, :1]

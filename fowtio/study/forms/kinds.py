@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import difflib
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -164,7 +164,11 @@ FILE = Kind(
     expected="an existing file", read=_read_file, write=lambda path: path.as_posix(), path=True
 )
 FILES = Kind(
-    expected='existing files, by a name, a pattern with *, or a list "a; b"', read=_read_files, write=_write_files, path=True)
+    expected='existing files, by a name, a pattern with *, or a list "a; b"',
+    read=_read_files,
+    write=_write_files,
+    path=True,
+)
 
 
 def numbers(unit: str = "") -> Kind:

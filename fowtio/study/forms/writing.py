@@ -9,8 +9,8 @@ from typing import Any
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import TOKEN, is_rule, unquote
 from fowtio.formats.text import is_number, read_lines
-from fowtio.study.forms.kinds import FILE_SEPARATOR
 from fowtio.study.forms.form import Contents, Form, FormTable, Value, scan, split_table
+from fowtio.study.forms.kinds import FILE_SEPARATOR
 
 
 def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
@@ -28,7 +28,9 @@ def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
     str
         Reading it gives the values to 15 digits.
     """
-    return "\n".join([_rule(form.title), title, *_sections(form, values), f"END of {form.what}", ""])
+    return "\n".join(
+        [_rule(form.title), title, *_sections(form, values), f"END of {form.what}", ""]
+    )
 
 
 def _sections(form: Form, values: Mapping[str, Any]) -> list[str]:

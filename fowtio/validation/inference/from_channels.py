@@ -170,7 +170,11 @@ def _sea(
 
 
 def _parked(
-    channels: Channels, step: float, wind: RecordedWind | None, model: Model, origins: dict[str, str]
+    channels: Channels,
+    step: float,
+    wind: RecordedWind | None,
+    model: Model,
+    origins: dict[str, str],
 ) -> Parked | None:
     """Return the state of a rotor that produces no power; None in operation."""
     speed, pitch = channels.get("RotSpeed"), channels.get("BldPitch1")
@@ -208,7 +212,9 @@ def _released(channels: Channels, model: Model) -> str:
     if not deviations:
         return ""
     name = max(deviations, key=lambda name: deviations[name][0])
-    if deviations[name][0] < 0.5 * deviations[name].max():  # in a basin, the floater is pulled first
+    if (
+        deviations[name][0] < 0.5 * deviations[name].max()
+    ):  # in a basin, the floater is pulled first
         name = max(deviations, key=lambda name: deviations[name].max())
     after_release = deviations[name][deviations[name].argmax() :]
     if after_release[0] < _SMALLEST_RELEASE or len(after_release) < len(deviations[name]) / 2:

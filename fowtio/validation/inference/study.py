@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from itertools import count
+from itertools import count, takewhile
 from math import remainder, tau
 from pathlib import Path
 from typing import Any
@@ -19,6 +19,7 @@ from fowtio.atomic import inside, slug, write_file
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.series.record import RecordSetup, read_record
+from fowtio.formats.text import find_paths
 from fowtio.progress import ProgressBar, log
 from fowtio.study import load_cases
 from fowtio.study.building.model import build
@@ -210,10 +211,10 @@ def _case(records: Sequence[Conditions]) -> InferredCase:
     )
     parked = records[0].parked
     if records[0].released:
-        name = f"decay {records[0].released}"
+        name = f"decay {records[0].released.removeprefix('Ptfm')}"
     elif wind.speed:
         state = "operating" if parked is None else "idling" if parked.idling else "parked"
-        name = f"{state} {round(wind.speed, 0 if wind.std else 1):g}"
+        name = f"{state} {wind.speed:.0f}" if wind.std else f"{state} {wind.speed:.3g} steady"
     elif sea.kind == REGULAR:
         name = f"regular T{sea.period:.3g}"
     elif sea.kind == IRREGULAR:
@@ -298,14 +299,31 @@ def _wind_columns(case: InferredCase) -> dict[str, Any]:
 def _reference_row(case: InferredCase, folder: Path, tolerance: float) -> dict[str, Any]:
     row = {
         "case": case.name,
-        "files": tuple(relative_path(record.file, folder) for record in case.records),
+        "files": _file_list([record.file for record in case.records], folder),
         "discard": max(record.discard for record in case.records),
         "tolerance": tolerance,
     }
     fields = [record.wind.field for record in case.records if record.wind and record.wind.field]
     if len(fields) == len(case.records):
-        row["wind_fields"] = tuple(relative_path(field, folder) for field in fields)
+        row["wind_fields"] = _file_list(fields, folder)
     return row
+
+
+def _file_list(files: Sequence[Path], folder: Path) -> tuple[Path, ...]:
+    """Return the paths from a folder, as one pattern if that matches these files and no others."""
+    names = [file.resolve().as_posix() for file in files]
+    start = _common_start(names)
+    end = _common_start([name[len(start) :][::-1] for name in names])[::-1]
+    pattern = f"{start}*{end}"
+    if len(files) > 1 and [path.as_posix() for path in find_paths(".", pattern)] == names:
+        parent, _, beginning = start.rpartition("/")
+        return (relative_path(Path(f"{parent}/"), folder) / f"{beginning}*{end}",)
+    return tuple(relative_path(file, folder) for file in files)
+
+
+def _common_start(texts: Sequence[str]) -> str:
+    shared = takewhile(lambda letters: len(set(letters)) == 1, zip(*texts, strict=False))
+    return "".join(letters[0] for letters in shared)
 
 
 def _write_beside_edits(folder: Path, stem: str, text: str) -> Path:

@@ -192,7 +192,11 @@ def _agreement(
 
 
 def _of_channel(
-    channel: _Channel, files: Sequence[str], scores: np.ndarray, sizes: np.ndarray, means: np.ndarray
+    channel: _Channel,
+    files: Sequence[str],
+    scores: np.ndarray,
+    sizes: np.ndarray,
+    means: np.ndarray,
 ) -> Iterator[ChannelFinding]:
     """Yield the mistakes that the records (s,) of a channel prove, or else how they differ."""
     files_by_mistake: dict[str, list[str]] = {}

@@ -1,0 +1,188 @@
+"""Compact figures of the main channels, in which both programs lie on top of each other."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import numpy as np
+
+from fowtio.atomic import slug
+from fowtio.report.chart import (
+    AMBER,
+    INK,
+    Chart,
+    Curve,
+    Panel,
+    frequency_axis,
+    linear_axis,
+    log_axis,
+    single_panel,
+)
+from fowtio.report.drawing import Drawing
+from fowtio.report.quantities import display_unit, panel_label, squared, tension_names
+from fowtio.validation.results import (
+    ChannelComparison,
+    RegularValidation,
+    SpectralValidation,
+    Validation,
+)
+from fowtio.validation.study import StudyValidation
+
+MODEL = "fowtio"
+OVER_WIND, IN_REGULAR_WAVES = "validation_over_wind_speed", "validation_regular_waves"
+_PANELS, _COLUMNS, _HEIGHT = 6, 3, 96
+_FEWEST_WIND_SPEEDS = 3
+_TENSION = "the fairlead tension that varies most"
+_MAIN = (  # in the order of their importance
+    *("PtfmSurge", "PtfmPitch", "TwrBsMyt", _TENSION, "RotSpeed", "PtfmHeave", "NcIMUTAxs"),
+    *("RootMyb1", "GenPwr", "PtfmSway", "PtfmRoll", "PtfmYaw", "TwrBsMxt", "TTDspFA"),
+)
+
+
+def main_channels(comparisons: Sequence[Validation]) -> list[str]:
+    """Return the evaluated channels that designers look at first, or else all that vary."""
+    std = {
+        channel.name: channel.std_reference
+        for comparison in comparisons
+        for channel in comparison.channels
+        if not all(check.negligible for check in channel.checks)
+    }
+    tension = max(tension_names(std), key=std.__getitem__, default="")
+    names = [tension if name == _TENSION else name for name in _MAIN]
+    varying = (channel.name for comparison in comparisons for channel in comparison.channels)
+    return [name for name in names if name in std] or list(dict.fromkeys(varying))
+
+
+def overlay_name(comparison: Validation) -> str:
+    """Return the name of the `overlay` of a load case."""
+    return f"validation_{slug(comparison.title)}_overlay"
+
+
+def overlay(comparison: SpectralValidation, program: str) -> Drawing:
+    """Return the RAOs of a load case, or its spectra if it has none; `program` made the records."""
+    names = [channel.name for channel in comparison.channels]
+    shown = [names.index(name) for name in main_channels([comparison])[:_PANELS]]
+    has_raos = comparison.replay.rao is not None
+    inputs = "waves and wind" if comparison.replay.rotor_wind_source else "waves"
+    panel = _rao_panel if has_raos else _spectrum_panel
+    return Drawing(
+        name=overlay_name(comparison),
+        group="overlays",
+        title=f"{'RAOs' if has_raos else 'Spectra'} in load case {comparison.title}",
+        caption=f"The model is driven by the recorded {inputs}.",
+        figure=Chart(panels=[panel(comparison, k, program) for k in shown], columns=_COLUMNS),
+    )
+
+
+def _lines(x: np.ndarray, model: np.ndarray, reference: np.ndarray, program: str) -> list[Curve]:
+    return [
+        Curve(x=x, y=model, label=MODEL, colour=AMBER, width=2.6),
+        Curve(x=x, y=reference, label=program, colour=INK, width=1.0),
+    ]
+
+
+def _points(x: np.ndarray, y: np.ndarray, program: str) -> Curve:
+    return Curve(x=x, y=y, label=program, colour=INK, width=7, marker="circle", hollow=True)
+
+
+def _rao_panel(comparison: SpectralValidation, k: int, program: str) -> Panel:
+    assert comparison.replay.rao is not None
+    channel, estimate = comparison.channels[k], comparison.estimate
+    unit, factor = display_unit(channel.unit)
+    inside = estimate.frequency == estimate.frequency.clip(*comparison.band)
+    hertz = estimate.frequency[inside]
+    model = factor * comparison.replay.rao.magnitude[inside, k]
+    curves = _lines(hertz, model, factor * estimate.energy_rao[inside, k], program)
+    title = f"{panel_label(channel.name)} [{unit}/m]"
+    return single_panel(title, curves, frequency_axis(hertz[0], hertz[-1]), height=_HEIGHT)
+
+
+def _spectrum_panel(comparison: SpectralValidation, k: int, program: str) -> Panel:
+    channel, estimate = comparison.channels[k], comparison.estimate
+    unit, factor = display_unit(channel.unit)
+    inside = (estimate.frequency > 0) & (estimate.frequency <= 1 / comparison.time_scale)
+    hertz, reference = estimate.frequency[inside], factor**2 * estimate.output_spectrum[inside, k]
+    curves = _lines(hertz, factor**2 * comparison.replay.spectrum[inside, k], reference, program)
+    axes = frequency_axis(hertz[0], hertz[-1]), log_axis(reference, 4.5, headroom=4)
+    title = f"{panel_label(channel.name)} [{squared(unit)}/Hz]"
+    return single_panel(title, curves, *axes, height=_HEIGHT)
+
+
+def regular_waves(comparisons: Sequence[Validation], program: str) -> Iterator[Drawing]:
+    """Yield the RAOs that the regular waves among some load cases give, if there are any."""
+    regular = [c for c in comparisons if isinstance(c, RegularValidation)]
+    if regular:
+        panels = [_regular_panel(regular, n, program) for n in main_channels(regular)[:_PANELS]]
+        yield Drawing(
+            name=IN_REGULAR_WAVES,
+            group="overlays",
+            title="RAOs in regular waves",
+            caption="The points are first harmonics. The line is the model with the heading and the"
+            f" drag of load case {regular[0].title}.",
+            figure=Chart(panels=panels, columns=_COLUMNS),
+        )
+
+
+def _regular_panel(regular: Sequence[RegularValidation], name: str, program: str) -> Panel:
+    indices = {
+        c: k for c in regular for k, channel in enumerate(c.channels) if channel.name == name
+    }
+    first = next(iter(indices))
+    unit, factor = display_unit(first.channels[indices[first]].unit)
+    waves = np.array([c.wave_omega for c in indices]) / (2 * np.pi)
+    model = [np.interp(c.wave_omega, c.omega, c.model_raos[:, k]) for c, k in indices.items()]
+    recorded = [c.recorded_raos[k] for c, k in indices.items()]
+    hertz, low, high = first.omega / (2 * np.pi), waves.min() / 1.4, waves.max() * 1.4
+    inside = (hertz > low) & (hertz < high)
+    curves = [
+        Curve(x=hertz[inside], y=factor * first.model_raos[inside, indices[first]], label=MODEL),
+        Curve(x=waves, y=factor * np.array(model), width=4, marker="circle"),
+        _points(waves, factor * np.array(recorded), program),
+    ]
+    return single_panel(f"{panel_label(name)} [{unit}/m]", curves, "Frequency [Hz]", height=_HEIGHT)
+
+
+def wind_speeds(study: StudyValidation) -> dict[Validation, float]:
+    """Return the mean wind speed [m/s] of each comparison in wind; nothing if they are few."""
+    speeds = {c: study.assembly.named_case(c.case).wind_speed for c in study.comparisons}
+    in_wind = {c: speeds[c] for c in sorted(speeds, key=speeds.__getitem__) if speeds[c]}
+    return in_wind if len(set(in_wind.values())) >= _FEWEST_WIND_SPEEDS else {}
+
+
+def over_wind_speed(study: StudyValidation, program: str) -> Iterator[Drawing]:
+    """Yield mean, σ and DEL of the main channels over the `wind_speeds`, if there are any."""
+    speeds = wind_speeds(study)
+    panels = []
+    for name in main_channels(list(speeds))[:_PANELS]:
+        points = [
+            (speed, ch) for c, speed in speeds.items() for ch in c.channels if ch.name == name
+        ]
+        for quantity, label in (("mean", "mean"), ("std", "σ"), ("equivalent", "DEL")):
+            panels.append(_statistic_panel(points, quantity, label, program))
+    if panels:
+        yield Drawing(
+            name=OVER_WIND,
+            group="overlays",
+            title="Statistics over the wind speed",
+            caption="Each point is one load case with all of its seeds. The values of fowtio are"
+            " those of the prediction.",
+            figure=Chart(panels=panels, columns=_COLUMNS),
+        )
+
+
+def _statistic_panel(
+    points: Sequence[tuple[float, ChannelComparison]], quantity: str, label: str, program: str
+) -> Panel:
+    speeds, channels = np.array([speed for speed, _ in points]), [channel for _, channel in points]
+    unit, factor = display_unit(channels[0].unit)
+    model, reference = (
+        factor * np.array([getattr(channel.prediction, name) for channel in channels])
+        for name in (quantity, f"{quantity}_reference")
+    )
+    curves = [
+        Curve(x=speeds, y=model, label=MODEL, width=4.5, marker="circle"),
+        _points(speeds, reference, program),
+    ]
+    axis = linear_axis(speeds, zero=False, label="Wind speed [m/s]")
+    title = f"{panel_label(channels[0].name)}, {label} [{unit}]"
+    return single_panel(title, curves, axis, height=_HEIGHT)
