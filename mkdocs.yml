@@ -56,6 +56,7 @@ nav:
       - Installation: tutorials/installation.md
       - Your deck to RAOs in five minutes: tutorials/first_deck.md
       - From .lin, MAP and WAMIT or AQWA files: tutorials/without_a_deck.md
+      - A report from a folder of results: tutorials/code_to_code.md
       - Couple the FMU to ROSCO and MoorDyn: tutorials/rosco_and_moordyn.md
       - A spar from a drawing: tutorials/spar_from_a_drawing.md
       - From a deck to a design verdict: tutorials/client_report.md
@@ -98,6 +99,7 @@ nav:
       - Custom forces and bodies: how-to/extending.md
   - Reference:
       - Commands: reference/commands.md
+      - Conditions of records: reference/record_conditions.md
       - Limits: reference/limits.md
       - Glossary: reference/glossary.md
       - Conventions: reference/conventions.md

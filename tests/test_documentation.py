@@ -30,7 +30,7 @@ from validation import demo
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = {path.stem: path for path in [*sorted((ROOT / "docs").rglob("*.md")), ROOT / "README.md"]}
-TUTORIALS = ("first_deck", "spar_from_a_drawing", "client_report", "without_a_deck")
+TUTORIALS = ("first_deck", "spar_from_a_drawing", "client_report", "without_a_deck", "code_to_code")
 COUPLING = "rosco_and_moordyn"
 LONG_PAGES = ("couple", "optimisation", "state_space")
 # Regular expressions for commands. All other commands of the pages run in continuous integration.
@@ -104,13 +104,17 @@ def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
             assert set(text.splitlines()) <= set(printed.splitlines())
         for line in text.splitlines() if kind == "console" else ():
             printed += _run(cli, _command(line.removeprefix("fowtio ")))
-    assert list(Path("results").glob("*/results.xlsx"))
+    assert list(
+        Path("results").glob("*/validation.xlsx" if name == "code_to_code" else "*/results.xlsx")
+    )
 
 
 def test_readme_runs_in_order(cli, oc4_folder, tmp_path, monkeypatch):
-    """The folder contains only a deck, so every step must find its input from an earlier one."""
+    """The folder has a deck and one result, so all other input must come from earlier steps."""
     monkeypatch.chdir(shutil.copytree(oc4_folder / "input", tmp_path / "deck"))
     Path("oc4.fst").rename("main.fst")
+    Path("runs").mkdir()
+    shutil.copy(oc4_folder / "reference" / "decay_heave.outb", "runs")
     text = PAGES["README"].read_text(encoding="utf-8")
     assert text.index(". .venv/bin/activate") < text.index("    fowtio ")
     targets = re.findall(r"^(\w+):", (ROOT / "Makefile").read_text(), re.M)
@@ -120,7 +124,7 @@ def test_readme_runs_in_order(cli, oc4_folder, tmp_path, monkeypatch):
         if code:
             exec(code, {})
         else:
-            arguments = shlex.split(line, comments=True)
+            arguments = shlex.split(_command(line).line)
             result = cli(*arguments, *shorter.get(arguments[0], []))
             assert result.code == 0, result.err
 

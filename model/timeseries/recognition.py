@@ -10,12 +10,16 @@ from scipy.signal import periodogram
 from scipy.signal.windows import hann
 
 from model import fourier
+from model.environment.wind import turbulence_sigma
 from model.hydro.coefficients import HydroCoefficients, excitation_at, headings_cover
 from model.interpolation import interpolate
 
 _IN_ONE_LINE = 0.97  # of the variance of a regular wave; its second harmonic has up to 2 %
 _FEWEST_WAVES = 4
 _SMOOTH = 0.03  # IEC's turbulence has more than 0.1
+_KAIMAL_LENGTH = 340.2  # m, of the longitudinal turbulence above a height of 60 m
+_FASTEST_TURBULENCE = 2.0  # Hz, about what remains after the interpolation in a wind field
+_SAME_CLASS = 0.05  # the standard error of σ of one hour at 12 m/s; classes are 14 % apart
 _HEADINGS = np.radians(np.arange(-175.0, 181.0, 5.0))
 _OBLIQUE = np.radians(7.5)  # the mean yaw and the heel in wind turn the motions by less
 _EXPLAINED = 0.6  # correlation of the motions that a heading must reach
@@ -71,6 +75,23 @@ def is_smooth(wind: NDArray, step: float) -> bool:
     """
     roughness = np.abs(np.diff(wind[:: max(1, round(1.0 / step))], 2))
     return not len(roughness) or bool(np.quantile(roughness, 0.25) <= _SMOOTH * wind.std())
+
+
+def turbulence_class(speed: float, std: float, duration: float) -> str | None:
+    """Return the class of IEC's normal turbulence model that a recorded wind has, if any.
+
+    `speed` and `std` [m/s] are those of records of a duration [s]. A record lacks the slowest and
+    fastest part of the Kaimal spectrum, unless its wind field was scaled to make up for that.
+    """
+    hertz = np.array([0.5 / duration, _FASTEST_TURBULENCE])
+    above_slowest, above_fastest = (1 + 6 * hertz * _KAIMAL_LENGTH / speed) ** (-2 / 3)
+    whole_std = std / np.sqrt(above_slowest - above_fastest)
+    errors = {}
+    for name in ("A+", "A", "B", "C"):
+        nominal = turbulence_sigma(name, "NTM", speed)
+        errors[name] = min(abs(std / nominal - 1), abs(whole_std / nominal - 1))
+    nearest = min(errors, key=errors.__getitem__)
+    return nearest if errors[nearest] < _SAME_CLASS else None
 
 
 def wave_heading(

@@ -34,6 +34,12 @@ _SCREEN = "1100,1230"  # pixels
 OF_COMMANDS = {
     "first_deck": (["run my_study/input/oc4.fst"], "rao_period.png"),
     "without_a_deck": ([f"validate {_OC4}/oc4_files.fowt"], "validation_*.png"),
+    "code_to_code": (
+        [
+            "validate my_study/input/oc4.fst my_study/reference/wn7_s*.outb my_study/reference/decay_*"
+        ],
+        "validation.html",
+    ),
     "spar_from_a_drawing": (
         ["init my_spar --hull my_spar.toml --depth 200 --site tuscany", "run my_spar/my_spar.fowt"],
         "system.png",

@@ -44,6 +44,8 @@ def _wind(case: InferredCase) -> str:
     if not wind.speed:
         return "none"
     turbulence = f"TI {100 * wind.std / wind.speed:.1f} %" if wind.std else "steady"
+    if isinstance(case.turbulence, str):
+        turbulence += f" (class {case.turbulence})"
     heading = f", {np.degrees(wind.heading):.0f}°" if wind.heading else ""
     return f"{wind.speed:.3g} m/s, {turbulence}{heading}"
 
@@ -104,6 +106,7 @@ def conditions_data(case: InferredCase) -> dict:
         "wave_heading": case.sea.heading,
         "wind_speed": case.wind.speed,
         "wind_std": case.wind.std,
+        "turbulence": case.turbulence,
         "wind_heading": case.wind.heading,
         "rotor": _rotor(case),
         "origins": case.origins,

@@ -41,6 +41,7 @@ from fowtio.validation.inference.files import find_records, primary_file
 from fowtio.validation.inference.from_channels import TELLING_CHANNELS, channel_conditions
 from fowtio.validation.inference.from_inputs import with_inputs
 from fowtio.validation.results import NotCompared
+from model.timeseries.recognition import turbulence_class
 
 _ASSUMPTIONS = {
     "waves": "still water",
@@ -76,6 +77,15 @@ class InferredCase:
         """What was recognised, such as "white noise" or "decay of PtfmHeave"."""
         released = self.records[0].released
         return f"decay of {released}" if released else _SEA_NAMES[self.sea.kind]
+
+    @property
+    def turbulence(self) -> str | float | None:
+        """The IEC class that fits an operating turbine's wind, or else the recorded intensity."""
+        wind, first = self.wind, self.records[0]
+        if not wind.std:
+            return None
+        named = turbulence_class(wind.speed, wind.std, first.duration - first.discard)
+        return named if named and first.parked is None else _rounded(wind.std / wind.speed)
 
     @property
     def yaw_error(self) -> float:
@@ -285,7 +295,7 @@ def _wind_columns(case: InferredCase) -> dict[str, Any]:
     row: dict[str, Any] = {"wind_speed": wind.speed, "yaw_error": case.yaw_error}
     row["turbine"] = "operating"
     if wind.speed:
-        row["turbulence"] = _rounded(wind.std / wind.speed) or None
+        row["turbulence"] = case.turbulence
         row["wind_heading"] = wind.heading
         row["shear"] = wind.shear
     if parked is not None:
