@@ -9,8 +9,9 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.atomic import atomic_file, atomic_folder, safe_name
+from fowtio.atomic import atomic_folder, safe_name
 from fowtio.errors import FormatError
+from fowtio.formats.csv_file import write_csv
 from fowtio.formats.deck.account.entries import file_account, omissions
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import hydro_options, is_hydro, read_hydro
@@ -145,6 +146,8 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
     length = options.pop("target_length", None)
     if to == "capytaine" and length is not None:
         raise FormatError(target, None, "no length scale for a Capytaine file", "--target-length")
+    if length is not None and not length > 0:
+        raise FormatError(target, None, "a --target-length above 0", f"{length:g}")
     hydro = read_hydro(source, **options)
     assumed = [name for name in hydro_options(source) if name not in options]
     notes = [_assumption(name, getattr(hydro, name)) for name in assumed if name in _WATER]
@@ -237,8 +240,7 @@ def _convert_results(source: Path, target: Path, to: str, options: dict[str, Any
             values = data[name] if data[name].ndim else data[name].expand_dims("value")
             frame = values.to_dataframe()  # `frequency` is a column if the grids differ
             table = frame.index.to_frame().assign(**frame)[[*values.dims, name]]
-            with atomic_file(folder / f"{safe_name(str(name))}.csv") as temporary:
-                table.to_csv(temporary, index=False)
+            write_csv(table, folder / f"{safe_name(str(name))}.csv")
         names = sorted(p.name for p in folder.iterdir())
     return [target / name for name in names], []
 

@@ -123,7 +123,7 @@ class Conditions:
         for valid, text in (
             (2 < scale < 20, "the Weibull scale comes first, and must be from 2 to 20 m/s"),
             (1 <= shape <= 5, "the Weibull shape must be from 1 to 5"),
-            (not (self.weibull and self.wind_speed), "give a wind speed or --weibull, not both"),
+            (None in (self.weibull, self.wind_speed), "give a wind speed or --weibull, not both"),
             (0 <= self.cut_in < self.cut_out, f"cut-in and cut-out are {speeds}; they must ascend"),
             (0 <= (self.wind_speed or 0) < 100, "the wind speed must be from 0 to 100 m/s"),
             (self.wind_height is None or self.wind_height > 0, "the wind height must be above 0"),

@@ -295,15 +295,26 @@ def _row_current(row: dict[str, Any]) -> Current | None:
     return Current(sub_surface=speed, sub_surface_heading=row["current_heading"])
 
 
-def _deck_sea(deck: Path | None, row: dict[str, Any]) -> list[SeaState]:
-    if any(row[key] for key in (*_SEA["jonswap"], "heading", "spreading")):
-        raise ValueError(
-            "the spectrum 'deck' takes Hs, Tp, Gamma, WaveDir and Spreading from the deck; write - "
-            "for them, or choose another spectrum"
-        )
+def _row_parked(row: dict[str, Any], wind_speed: float, given: set[str]) -> Parked | None:
+    """The rotor at rest; None in operation, and in calm air if it stands as in the deck."""
+    stopped = row["turbine"] != "operating"
+    parked = Parked(idling=row["turbine"] == "idling", **{key: row[key] for key in _PARKED})
+    if wind_speed > 0:
+        return parked if stopped else None
+    yawed = stopped and row["yaw_error"] != 0
+    return parked if yawed or given & {"blade_pitch", "azimuth"} else None
+
+
+def _deck_sea(deck: Path | None, row: dict[str, Any], given: set[str]) -> list[SeaState]:
     found = read_deck(deck).sea if deck else None
     if found is None or found.sea is None:
         raise ValueError("the spectrum 'deck' needs a study file whose Deck has a wave spectrum")
+    for key in given & {*_SEA["jonswap"], "heading", "spreading"}:
+        if row[key] != getattr(found.sea, key):
+            raise ValueError(
+                "the spectrum 'deck' takes Hs, Tp, Gamma, WaveDir and Spreading from the deck; "
+                "write - for them, or choose another spectrum"
+            )
     return [found.sea, *found.more_seas]
 
 
@@ -320,20 +331,17 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
     band = (contents["noise_low"], contents["noise_high"])
 
     def load_case(name, wind_speed, turbulence, line, **more):
-        seas = _deck_sea(deck, more) if more["spectrum"] == FROM_DECK else [_row_sea(more, band)]
-        turbine = more["turbine"]
-        parked = turbine != "operating" and (
-            wind_speed > 0 or any(more[key] != getattr(Parked, key) for key in _PARKED)
-        )
+        given = {key for key in more if (line, key) in contents.cells}
+        from_deck = more["spectrum"] == FROM_DECK
+        seas = _deck_sea(deck, more, given) if from_deck else [_row_sea(more, band)]
+        parked = _row_parked(more, wind_speed, given)
         return LoadCase(
             name=name or f"line {line}",
             wind_speed=wind_speed,
             turbulence=turbulence or None,
             sea=seas[0],
             more_seas=tuple(seas[1:]),
-            parked=Parked(idling=turbine == "idling", **{key: more[key] for key in _PARKED})
-            if parked
-            else None,
+            parked=parked,
             yaw_error=more["yaw_error"] if wind_speed > 0 and not parked else 0.0,
             current=_row_current(more),
             **{
@@ -351,7 +359,8 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
         if any(getattr(first, k) != getattr(row, k) for k in ("operation", "yaw_error", "shear")):
             text = f"two rows are named {row.name!r} but have different winds"
             contents.problem("cases", f"{text}; seas of one load case share its wind", row.line)
-        if row.hours not in (0.0, first.hours) or row.safety not in (0.0, 1.0, first.safety):
+        safety = row.safety if (row.line, "safety") in contents.cells else first.safety
+        if row.hours not in (0.0, first.hours) or safety not in (0.0, first.safety):
             text = f"two rows are named {row.name!r} but have different Hours or Safety"
             contents.problem("cases", f"{text}; give each load case its own name", row.line)
         if first is not row:

@@ -7,10 +7,11 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-import numpy as np
+import pandas as pd
 
 from fowtio.alerts import FAIL, counted, first_few, notes_of
-from fowtio.atomic import atomic_file, slug
+from fowtio.atomic import slug
+from fowtio.formats.csv_file import write_csv
 from fowtio.report.document import (
     Block,
     Bullets,
@@ -217,11 +218,7 @@ def _inputs(study: StudyValidation) -> list[Path]:
 
 
 def _write_csv(numbers: Numbers, path: Path) -> None:
-    header = ",".join(numbers.headings)
-    with atomic_file(path) as temporary:
-        np.savetxt(
-            temporary, numbers.values, "%.6g", ",", header=header, comments="", encoding="utf-8"
-        )
+    write_csv(pd.DataFrame(numbers.values, columns=list(numbers.headings)), path, digits=6)
 
 
 def _data(study: StudyValidation) -> dict:

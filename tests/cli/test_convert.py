@@ -329,3 +329,9 @@ def test_coefficients_without_stiffness_are_refused(oc4_folder, tmp_path):
     own = replace(deck_hydro(deck), hydrostatic_stiffness=None)
     with pytest.raises(FormatError, match=r"hydrostatic stiffness.*\.hst"):
         deck_hydro(deck, write_capytaine(own, tmp_path / "bare.nc"))
+
+
+def test_a_length_of_zero_is_not_replaced_by_the_default(cli, oc4_folder, tmp_path):
+    result = cli("convert", oc4_folder / "input/hydro/oc4.1", tmp_path / "a.1", "--target-length=0")
+    assert result.code == 1
+    assert "above 0" in result.err

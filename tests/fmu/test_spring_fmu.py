@@ -6,6 +6,7 @@ import zipfile
 
 import fmpy
 import numpy as np
+import pandas as pd
 import pytest
 from fmpy import simulate_fmu
 from fmpy.simulation import instantiate_fmu
@@ -224,8 +225,8 @@ def test_the_reference_result(spring, tmp_path, version):
     options = dict(
         line.split(", ") for line in (folder / "Spring_ref.opt").read_text().splitlines()
     )
-    known = np.genfromtxt(folder / "Spring_ref.csv", delimiter=",", names=True)
-    driven = np.genfromtxt(folder / "Spring_in.csv", delimiter=",", names=True)
+    known = pd.read_csv(folder / "Spring_ref.csv").to_records(index=False)
+    driven = pd.read_csv(folder / "Spring_in.csv").to_records(index=False)
     assert (known["time"][0], known["time"][-1]) == (
         float(options["StartTime"]),
         float(options["StopTime"]),

@@ -6,6 +6,7 @@ import struct
 from dataclasses import replace
 
 import numpy as np
+import pandas as pd
 import pytest
 from hydro_samples import flips, put, truncations, variants
 
@@ -95,6 +96,8 @@ def test_out_csv_and_netcdf_to_and_fro(tmp_path):
     assert text.description == want.description
     csv = read_timeseries(write_series_csv(want, tmp_path / "a.csv"))
     same(csv, want, 0.0, time=0.0)
+    table = pd.read_csv(tmp_path / "a.csv", index_col="Time (s)", float_precision="round_trip")
+    np.testing.assert_array_equal(table, want.data)
     netcdf = read_series_netcdf(write_series_netcdf(want, tmp_path / "a.nc"))
     same(netcdf, want, 0.0, time=0.0)
     assert netcdf.description == want.description
@@ -167,6 +170,9 @@ def test_metocean_record_to_and_fro(tmp_path):
     first = read_metocean(put(tmp_path / "a.csv", METOCEAN))
     second = read_metocean(write_metocean(first, tmp_path / "b.csv"))
     np.testing.assert_array_equal(second.time, first.time)
+    table = pd.read_csv(tmp_path / "b.csv", index_col="time (UTC)", parse_dates=True)
+    np.testing.assert_array_equal(table.index.values, first.time)
+    assert len(table.columns) == len(first.values)
     assert list(second.values) == list(first.values)
     for name, values in first.values.items():
         turned = name.endswith("heading")  # through degrees and back: rounding of 2 pi

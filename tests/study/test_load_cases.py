@@ -1,5 +1,8 @@
 """Tables of load cases: what is read, and how wrong ones are refused."""
 
+import re
+import shutil
+
 import numpy as np
 import openpyxl
 import pytest
@@ -8,8 +11,10 @@ import fowtio
 from fowtio.analysis.load_case import Operation
 from fowtio.cli.inspection import inspection_document
 from fowtio.errors import CaseError, FormatError, FowtioError
+from fowtio.study.forms.writing import form_text
 from fowtio.study.load_case_table import Conditions, read_load_cases
-from fowtio.study.load_cases import Parked
+from fowtio.study.load_cases import Parked, load_case_row
+from fowtio.study.study_file import STUDY_FILE
 from model.environment.sea import moments, wave_spectrum
 
 TABLE = """DLC,WindSpeed [m/s],Turbulence,Hs (m),Tp,WaveDir,Hours,Safety,Turbine,YawError
@@ -108,7 +113,7 @@ def test_a_repeated_name_does_not_lose_its_safety_factor(tmp_path):
 
 
 def test_the_position_of_a_parked_rotor_applies_in_calm_air(tmp_path):
-    rows = "WindSpeed,Hs,Tp,Turbine,BladePitch,Azimuth\n0,2,9,parked,0,90\n0,2,9,parked,90,\n"
+    rows = "WindSpeed,Hs,Tp,Turbine,BladePitch,Azimuth\n0,2,9,parked,0,90\n0,2,9,parked,,\n"
     given, default = read(tmp_path, rows)
     assert given.parked == Parked(blade_pitch=0.0, azimuth=pytest.approx(np.pi / 2))
     assert default.parked is None
@@ -220,3 +225,45 @@ def test_a_name_before_its_value_is_not_ignored(tmp_path, oc4_folder, line):
     path.write_text(f'--- FOWTIO STUDY FILE ---\nT\n"{oc4_folder}/input/oc4.fst" Deck\n{line}\n')
     with pytest.raises(CaseError, match=r"line 4.*HeelLimit"):
         fowtio.load(path)
+
+
+@pytest.mark.parametrize(
+    ("cells", "parked"),
+    [
+        ("parked,90,", Parked(blade_pitch=np.pi / 2)),
+        ("idling,90,", Parked(blade_pitch=np.pi / 2, idling=True)),
+        (",90,", Parked(blade_pitch=np.pi / 2)),
+        ("parked,0,", Parked(blade_pitch=0.0)),
+        ("parked,-,0", None),
+    ],
+)
+def test_a_blade_pitch_in_calm_air_is_read_and_written(tmp_path, oc4_folder, cells, parked):
+    (case,) = read(tmp_path, f"WindSpeed,Hs,Tp,Turbine,BladePitch,YawError\n0,6,11,{cells}\n")
+    assert case.parked == parked
+    values = {"deck": oc4_folder / "input" / "oc4.fst", "cases": [load_case_row(case)]}
+    (tmp_path / "a.fowt").write_text(form_text(STUDY_FILE, "Calm", values))
+    assert fowtio.load(tmp_path / "a.fowt").cases[0].parked == parked
+
+
+def test_a_safety_of_one_is_not_taken_for_an_empty_cell(tmp_path):
+    table = "Name,WindSpeed,Hs,Tp,Safety\nstorm,0,6,11,1.35\n+storm,0,2,16,"
+    assert read(tmp_path, table)[0].safety == 1.35
+    with pytest.raises(CaseError, match="different Hours or Safety"):
+        read(tmp_path, table + "1")
+
+
+def test_a_heading_of_zero_is_not_replaced_by_that_of_the_deck(tmp_path, oc4_folder):
+    folder = shutil.copytree(oc4_folder / "input", tmp_path / "input")
+    row = {"name": "a", "spectrum": "deck", "heading": 0.0}
+    study = tmp_path / "a.fowt"
+    study.write_text(form_text(STUDY_FILE, "Sea", {"deck": folder / "oc4.fst", "cases": [row]}))
+    assert fowtio.load(study).cases[0].sea.heading == 0
+    sea = folder / "SeaState.dat"
+    sea.write_text(re.sub(r"(?m)^ *\S+ +WaveDir ", "30 WaveDir ", sea.read_text()))
+    with pytest.raises(CaseError, match="from the deck"):
+        fowtio.load(study)
+
+
+def test_a_wind_speed_of_zero_excludes_a_distribution():
+    with pytest.raises(FowtioError, match="not both"):
+        Conditions(wind_speed=0.0, weibull=(10.0, 2.0))

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import numpy as np
 import openpyxl
+import pandas as pd
 import pytest
 from PIL import Image
 
@@ -182,14 +183,17 @@ def test_pictures_are_drawn(written):
         assert 0.01 < (image < 128).mean() < 0.3
 
 
+def test_a_heading_with_a_comma_is_one_column(written):
+    table = pd.read_csv(next(written[0].glob("*_spectra.csv")))
+    assert "PtfmHeave model, waves alone [(m)²/Hz]" in table
+    assert table.iloc[:, -1].notna().any()
+
+
 def test_tables_for_other_programs(written, oc4_validation):
-    with (written[0] / "white_noise_waves.csv").open() as stream:
-        head = stream.readline().strip().split(",")
-        values = np.loadtxt(stream, delimiter=",")
-    k = head.index("PtfmHeave model [m/m]")
-    at = np.argmin(np.abs(values[:, 0] - 0.1))
+    table = pd.read_csv(written[0] / "white_noise_waves.csv")
+    at = np.argmin(np.abs(table["Frequency [Hz]"] - 0.1))
     f = oc4_validation.estimate.frequency
-    assert values[at, k] == pytest.approx(
+    assert table["PtfmHeave model [m/m]"][at] == pytest.approx(
         oc4_validation.replay.rao.magnitude[np.argmin(np.abs(f - 0.1)), 1], rel=1e-4
     )
 

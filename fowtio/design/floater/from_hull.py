@@ -219,7 +219,8 @@ def new_study(
         raise FowtioError(f"{folder} exists and is not empty; name a new folder")
     location, machine = None if site is None else load_site(site), read_turbine(turbine)
     cases = initial_cases(machine, location)
-    depth = depth or (location.depth if location else None)
+    if depth is None and location is not None:
+        depth = location.depth
     log.info("ballast and moorings")
     new = propose_study(path, machine, depth, cases[1]["significant_height"], current=current)
     new = replace(new, study=folder / new.study)
@@ -275,7 +276,7 @@ def propose_study(
         See `read_hull`.
     """
     file = read_hull(path, tower_base=turbine.structure.tower.base_height, changes=changes)
-    hull, depth = file.hull, float(depth or file.bem["depth"])
+    hull, depth = file.hull, float(file.bem["depth"] if depth is None else depth)
     if hull is None:
         raise ModelError(
             f"{path}: a mesh has no walls and ballast; describe the hull by its dimensions "

@@ -11,6 +11,7 @@ Modelica Association, FMI Cross-Check Rules 4.1, sections 9.1.4 and 10.
 from __future__ import annotations
 
 import _ctypes
+import csv
 import ctypes
 import io
 import os
@@ -70,10 +71,13 @@ def _drive(d: Description, unit: str) -> float:
 
 
 def _csv(names: list[str], time, values: np.ndarray) -> bytes:
-    header, stream = ",".join(f'"{name}"' for name in ("time", *names)), io.BytesIO()
-    table = np.column_stack([time, values])
-    np.savetxt(stream, table, f"%.{DIGITS}g", ",", header=header, comments="")
-    return stream.getvalue()
+    """Return a table with quoted names and bare numbers, as in the Cross-Check."""
+    stream = io.StringIO()
+    writer = csv.writer(stream, quoting=csv.QUOTE_NONNUMERIC, lineterminator="\n")
+    writer.writerow(["time", *names])
+    for row in np.column_stack([time, values]):
+        writer.writerow(float(f"{value:.{DIGITS}g}") for value in row)
+    return stream.getvalue().encode()
 
 
 def _simulate(fmu: _Instance, inputs: dict[int, float], outputs: Sequence[int]) -> np.ndarray:

@@ -14,8 +14,8 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
-from fowtio.atomic import atomic_file
 from fowtio.errors import FormatError
+from fowtio.formats.csv_file import write_csv
 from fowtio.formats.format import Format, head_lines, span
 from fowtio.formats.metocean.columns import (
     HEADINGS,
@@ -536,10 +536,8 @@ def write_metocean(record: Metocean, path: str | Path) -> Path:
     table = pd.DataFrame({name: record[name] for name in _TITLES if name in record.values})
     for name in table.columns.intersection(HEADINGS):
         table[name] = (90.0 - np.degrees(table[name]) - 180.0) % 360.0
-    table.index = np.datetime_as_string(record.time, unit="s", timezone="UTC")
-    with atomic_file(path) as temporary:
-        table.rename(columns=_TITLES).to_csv(temporary, index_label="time (UTC)")
-    return Path(path)
+    table.insert(0, "time (UTC)", np.datetime_as_string(record.time, unit="s", timezone="UTC"))
+    return write_csv(table.rename(columns=_TITLES), path)
 
 
 def _recognises(path, head: bytes) -> bool:

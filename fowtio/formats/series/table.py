@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-import csv
 import re
 from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
+import pandas as pd
 
-from fowtio.atomic import atomic_file
 from fowtio.errors import FormatError
+from fowtio.formats.csv_file import write_csv
 from fowtio.formats.openfast.output import OPENFAST_OUT
 from fowtio.formats.series.columns import Columns, first_rows, read_columns
 from fowtio.formats.timeseries import Gap, TimeSeries, checked_series, series_format
@@ -112,15 +112,8 @@ def write_series_csv(series: TimeSeries, path: str | Path) -> Path:
     """Write a time series as CSV, numbers in full."""
     titles = zip(("Time", *series.names), ("s", *series.units), strict=True)
     table = np.column_stack([series.time, series.data])
-    with (
-        atomic_file(path) as temporary,
-        temporary.open("w", encoding="utf-8", newline="") as stream,
-    ):
-        csv.writer(stream, lineterminator="\n").writerow(
-            f"{name} ({unit})" for name, unit in titles
-        )
-        stream.writelines(",".join(map(repr, row)) + "\n" for row in table.tolist())
-    return Path(path)
+    headings = [f"{name} ({unit})" for name, unit in titles]
+    return write_csv(pd.DataFrame(table, columns=headings), path)
 
 
 SERIES_CSV = series_format(

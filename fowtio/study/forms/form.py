@@ -154,6 +154,9 @@ class Contents:
         Values by key, in SI; tables as tuples of dictionaries that also hold the `line` of the row.
     lines : dict
         Line numbers of the keys that the file gives.
+    cells : set of (int, str)
+        Line and column key of the table cells that are not blank. They tell a given value from a
+        default that equals it.
     unsound : set of str
         Keys of the values and tables with a problem.
     blank : tuple of str
@@ -164,6 +167,7 @@ class Contents:
     title: str
     values: dict[str, Any] = field(default_factory=dict)
     lines: dict[str, int | None] = field(default_factory=dict)
+    cells: set[tuple[int, str]] = field(default_factory=set)
     problems: list[Problem] = field(default_factory=list)
     unsound: set[str] = field(default_factory=set)
     blank: tuple[str, ...] = ("", "-", "default", "none", "unknown")
@@ -439,13 +443,18 @@ def _take(form: Form, contents: Contents, given: Mapping[str, tuple[int | None, 
             contents.values[item.key] = _value(item, contents, item.key, line, written)
 
 
+def _is_blank(item: Value, contents: Contents, written: Any) -> bool:
+    """Whether a value is absent, or a word that stands for its default."""
+    word = str(written).lower()
+    return written is None or (word in contents.blank and word not in item.kind.options)
+
+
 def _value(item: Value, contents: Contents, key: str, line: int | None, written: Any) -> Any:
     """Parsed value; the default or None if it is absent or a problem was recorded."""
     word = "" if written is None else str(written).lower()
     default = None if item.default is REQUIRED else item.default
-    is_blank = written is None or (word in contents.blank and word not in item.kind.options)
     unanswered = word == "unknown" and isinstance(default, float)  # its default would hide that
-    if is_blank and item.default is not REQUIRED and not unanswered:
+    if _is_blank(item, contents, written) and item.default is not REQUIRED and not unanswered:
         return default
     if word == "":
         contents.problem(key, f"{item.name} is missing", line)
@@ -491,6 +500,8 @@ def _rows(table: FormTable, contents: Contents, line: int | None, written: Any) 
         for column, index in columns:
             cell = unquote(cells[index]) if index < len(cells) else None
             row[column.key] = _value(column, contents, table.key, at, cell)
+            if not _is_blank(column, contents, cell):
+                contents.cells.add((at, column.key))
         if len(contents.problems) == known:
             yield row | {"line": at}
 

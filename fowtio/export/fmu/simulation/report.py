@@ -6,9 +6,11 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import numpy as np
+import pandas as pd
 
-from fowtio.atomic import atomic_file, atomic_folder, write_file
+from fowtio.atomic import atomic_folder
 from fowtio.export.fmu.simulation.simulate import ChannelMatch, Simulation, reference_series
+from fowtio.formats.csv_file import write_csv
 from fowtio.report.chart import (
     BLUE,
     FULL,
@@ -47,14 +49,13 @@ def write_simulation(
     """
     folder = Path(folder)
     units = zip(simulation.names, simulation.units, strict=True)
-    header = ",".join(["time [s]", *(f"{name} [{unit}]" for name, unit in units)])
-    table = np.column_stack([simulation.time, simulation.values])
+    headings = ["time [s]", *(f"{name} [{unit}]" for name, unit in units)]
+    series = pd.DataFrame(np.column_stack([simulation.time, simulation.values]), columns=headings)
     optional = [folder / name for name in ("comparison.csv", "series.png", "series.svg")]
     with atomic_folder(folder, lambda: optional) as temporary:
-        with atomic_file(temporary / "series.csv") as file:
-            np.savetxt(file, table, "%.9g", ",", header=header, comments="", encoding="utf-8")
+        write_csv(series, temporary / "series.csv", digits=9)
         if simulation.matches:
-            write_file(temporary / "comparison.csv", _comparison_csv(simulation.matches))
+            write_csv(_match_frame(simulation.matches), temporary / "comparison.csv", digits=6)
         if figures:
             save(_drawing(simulation), temporary)
         written = sorted(p.name for p in temporary.iterdir())
@@ -123,19 +124,8 @@ def _statistics_table(simulation: Simulation) -> Table:
     return Table(name="statistics", title=title, columns=heads, rows=tuple(rows))
 
 
-def _comparison_csv(matches: Sequence[ChannelMatch]) -> str:
-    fields = {
-        "std_fmu": "std",
-        "std_reference": "std_reference",
-        "std_error": "std_error",
-        "correlation": "correlation",
-        "difference": "difference",
-    }
-    lines = [",".join(("output", "channel", "unit", *fields))]
-    for m in matches:
-        numbers = (f"{getattr(m, field):.6g}" for field in fields.values())
-        lines.append(",".join((m.name, m.channel, m.unit, *numbers)))
-    return "\n".join(lines) + "\n"
+def _match_frame(matches: Sequence[ChannelMatch]) -> pd.DataFrame:
+    return pd.DataFrame(matches).rename(columns={"name": "output", "std": "std_fmu"})
 
 
 def _drawing(simulation: Simulation) -> Drawing:
