@@ -11,7 +11,6 @@ from fowtio.design.tuning.tune import tune as tune
 from fowtio.errors import FowtioError as FowtioError
 from fowtio.errors import ModelError as ModelError
 from fowtio.export.fmu.export import export_fmu as export_fmu
-from fowtio.export.fmu.simulation.simulate import simulate_fmu as simulate_fmu
 from fowtio.export.state_space.export import state_space as state_space
 from fowtio.formats.convert import convert as convert
 from fowtio.formats.deck.deck import read_deck as read_deck
@@ -37,6 +36,7 @@ from fowtio.study.study_file import load as load
 from fowtio.validation.calibration.calibrate import calibrate as calibrate
 from fowtio.validation.compare.comparison import compare as compare
 from fowtio.validation.comparison import validate as validate
+from fowtio.validation.fmu.comparison import simulate_fmu as simulate_fmu
 from model.dynamics.settings import Settings as Settings
 from model.environment.current import Current as Current
 from model.environment.sea import SeaState as SeaState

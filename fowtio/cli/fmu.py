@@ -173,8 +173,9 @@ def simulate(
         document = event_document(event, response.case, response.series, seed, response.alerts)
         return write_document(document, folder, figures=figures)
 
-    from fowtio.export.fmu.simulation.report import simulation_document, write_simulation
-    from fowtio.export.fmu.simulation.simulate import simulate_fmu, start_values
+    from fowtio.export.fmu.simulation.simulate import start_values
+    from fowtio.validation.fmu.comparison import simulate_fmu
+    from fowtio.validation.fmu.report import simulation_document, write_simulation
 
     of_study = "case seed wind release gust wind_step shutdown"
     refuse_options(context, of_study, "it needs a study; an FMU takes --start")

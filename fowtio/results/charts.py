@@ -162,6 +162,7 @@ def _channel_units(
                 size[name] = max(size[name], amplitude(values, c.omega))
         main = [name for name in _MAIN if name in units]
         main += sorted(tension_names(units), key=lambda name: -size[name])[:1]
+        main = main or list(units)  # a record may have none of them
         kept = worth_drawing(
             main, [units[name] for name in main], np.array([size[name] for name in main])
         )

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 
 import numpy as np
+import pandas as pd
 import pytest
 
 import fowtio
@@ -66,6 +67,21 @@ def test_a_record_finds_its_state(folder, oc4_loads):
         abs(np.interp(at, s.transfer.omega, s.transfer.channel("PtfmHeave"))) for s in state.sides
     ]
     assert heave[0] == pytest.approx(heave[1], rel=0.1)
+
+
+@pytest.mark.parametrize("amplitude", [0.0, 2.0])
+def test_records_without_waves_keep_the_means_of_channels_at_rest(cli, tmp_path, amplitude):
+    time = np.arange(0, 2000, 0.5)
+    surge = 5 + amplitude * np.sin(0.2 * np.pi * time)
+    record = pd.DataFrame({"Time (s)": time, "Surge (m)": surge, "ANCHTEN1 (kN)": 900.0})
+    files = tmp_path / "a.csv", tmp_path / "b.csv"
+    for file in files:
+        record.to_csv(file, index=False)
+    side = fowtio.compare(files).cases[0].sides[0]
+    assert side.value("PtfmSurge", "std") == pytest.approx(amplitude / np.sqrt(2))
+    assert side.value("T_a[1]", "mean") == 900e3
+    result = cli("compare", *files, "-o", tmp_path / "out")
+    assert result.code == 0, result.err
 
 
 def test_spectra_of_raft(folder):

@@ -10,7 +10,7 @@ from fmu_samples import MASS, OMEGA, WIND_SPEEDS, loaded_oscillator, make, sched
 from fowtio.errors import FormatError
 from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.simulation.runner import Runner
-from fowtio.export.fmu.simulation.simulate import simulate_fmu
+from fowtio.validation.fmu.comparison import simulate_fmu
 
 TIME = 0.1 * np.arange(6001)
 ROTOR_GAIN, SHIFT = 0.5, 20.0
@@ -83,6 +83,12 @@ def test_a_wrong_column_is_refused(turbulent, tmp_path, heading, message):
     (tmp_path / "inputs.csv").write_text(f"Time (s),{heading}\n0,0\n1,1\n2,1\n")
     with pytest.raises(FormatError, match=message):
         simulate_fmu(turbulent, inputs=tmp_path / "inputs.csv")
+
+
+def test_a_record_drives_with_its_own_names_and_units(in_waves):
+    record = pd.DataFrame({"Time (s)": TIME, "Wave elevation (cm)": 50.0, "WindVxi (m/s)": 11.0})
+    simulation = simulate_fmu(in_waves, elevation=record, outputs=["SmallLoad", "Wind.HubSpeed"])
+    assert simulation.values[-1] == pytest.approx([0.5, 11.0])
 
 
 def _rotor_wind(fmu, hub_wind: np.ndarray) -> np.ndarray:

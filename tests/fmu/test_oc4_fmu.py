@@ -24,9 +24,9 @@ from fowtio.export.fmu.check import (
 from fowtio.export.fmu.export import export_fmu
 from fowtio.export.fmu.report import export_document
 from fowtio.export.fmu.simulation.runner import Runner
-from fowtio.export.fmu.simulation.simulate import simulate_fmu
 from fowtio.report.terminal import to_text
 from fowtio.study.building.operating_points import assemble_study
+from fowtio.validation.fmu.comparison import simulate_fmu
 from model.conventions import PLATFORM_DOFS
 from model.environment.rotor_wind import rotor_spectra
 from model.environment.sea import SeaState, directional_spectrum, wave_spectrum

@@ -20,11 +20,11 @@ from fowtio.export.fmu.check import simulate_load_case
 from fowtio.export.fmu.export import export_fmu
 from fowtio.export.fmu.simulation.discon import BladedController
 from fowtio.export.fmu.simulation.runner import Runner
-from fowtio.export.fmu.simulation.simulate import simulate_fmu
 from fowtio.export.fmu.tables import FmuTables, rotor_table
 from fowtio.study.building.model import build as build_model
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.study_file import load
+from fowtio.validation.fmu.comparison import simulate_fmu
 from model.state_space.ports import SENSED_BLEND, SENSED_ROWS
 from model.state_space.state_space import StateSpace
 from model.state_space.wind_filter import filter_response

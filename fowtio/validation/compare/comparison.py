@@ -18,6 +18,7 @@ from fowtio.study.study_file import load
 from fowtio.validation.compare.report import all_tables
 from fowtio.validation.compare.results import CaseComparison, Comparison
 from fowtio.validation.compare.sources import ComparedSource, Side, read_source
+from fowtio.validation.reference.records import finding_alerts
 
 _CONDITIONS = (  # name, unit, largest relative and absolute difference without an alert
     ("wave_height", "significant wave height", "m", 0.05, 0.05),
@@ -126,11 +127,7 @@ def _distance(side: Side, other: Side) -> float:
 
 def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) -> list[Alert]:
     """Return the remarks on records, and the load cases whose sources differ in seas or winds."""
-    out = [
-        Alert(severity=WARNING, code="reference_data", message=f"{f.subject}: {f.text}.")
-        for source in sources
-        for f in source.findings
-    ]
+    out = finding_alerts(f for source in sources for f in source.findings)
     for case in cases:
         texts = []
         for name, text, unit, relative, absolute in _CONDITIONS:

@@ -136,7 +136,9 @@ def drawings(comparison: Comparison) -> Iterator[Drawing]:
     """Yield transfer functions and spectra of every load case, a line for each source."""
 
     for case in comparison.cases:
-        transfers = case.plot.waves()
+        if not any(side.spectra.names for side in case.sides):  # records at rest
+            continue
+        transfers = [curves for curves in case.plot.waves() if curves.names]
         if len(transfers) > 1:
             yield Drawing(
                 name=f"rao_{slug(case.name)}",

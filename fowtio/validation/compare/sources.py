@@ -15,17 +15,18 @@ from fowtio.formats.registry import recognise
 from fowtio.formats.results import RESULTS
 from fowtio.formats.series.channels import NOTE, WAVE, WIND, ChannelFinding
 from fowtio.formats.series.read import SERIES_FORMATS
-from fowtio.formats.series.record import MIN_SAMPLES, Record, RecordSetup, read_record
+from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.formats.series.spectra import FrequencyTable, is_frequency_table, read_frequency_table
 from fowtio.progress import log, prefixed
 from fowtio.results.charts import Curves
-from fowtio.results.rainflow import rainflow_del
 from fowtio.results.study_results import StudyResults, run_study
 from fowtio.study.references import Reference
+from fowtio.validation.reference.counting import counted
+from fowtio.validation.reference.records import STANDARD_CHANNELS, Records, records_of
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.environment.sea import moments
-from model.loads.fatigue import stress_moments, wohler_exponents
+from model.loads.fatigue import stress_moments
 from model.loads.statistics import STATISTIC_KEYS, moment_statistics
 from model.timeseries.estimation import choose_segment, estimate
 
@@ -37,16 +38,6 @@ FIGURES = ("mean", "std", "maximum", "minimum", "equivalent")
 DISCARD = 600.0  # s, the initial transient of a simulation from rest
 _COHERENT = 0.5  # squared coherence below which an estimated transfer function is noise
 _SEA_BAND = (0.03, 0.5)  # Hz, of the frequencies that describe a sea
-_UNITS = {
-    **dict.fromkeys(("PtfmSurge", "PtfmSway", "PtfmHeave", "TTDspFA", "TTDspSS"), "m"),
-    **dict.fromkeys(("PtfmRoll", "PtfmPitch", "PtfmYaw", "BldPitch1"), "rad"),
-    **dict.fromkeys(("NcIMUTAxs", "NcIMUTAys"), "m/s^2"),
-    **dict.fromkeys(("TwrBsFxt", "TwrBsFyt", "RtAeroFxh"), "N"),
-    **dict.fromkeys(("TwrBsMyt", "TwrBsMxt", "RootMyb1", "GenTq"), "N m"),
-    "RotSpeed": "rad/s",
-    "GenPwr": "W",
-    **{f"T[{k}]": "N" for k in range(1, 25)},
-}
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -154,7 +145,7 @@ def read_source(
         return _of_results(results.to_xarray(), label, path, "model")
     log.info(f"reading {path}")
     file = path / "results.nc" if (path / "results.nc").is_file() else path
-    recording, units = reference or RecordSetup(), _UNITS | {WAVE: "m", WIND: "m/s"}
+    recording, units = reference or RecordSetup(), STANDARD_CHANNELS | {WAVE: "m", WIND: "m/s"}
     if file.is_file() and is_frequency_table(file, recording.sheet):
         table = read_frequency_table(file, recording, units)
         kind = "spectra of RAFT" if table.description == "RAFT" else "spectra"
@@ -165,10 +156,15 @@ def read_source(
         expected = "a study, a deck, results of fowtio, a time series, or a table of spectra"
         raise FormatError(file, None, expected, found.name)
     record = read_record(file, recording, units)
-    side = _of_series(
-        record, label, reference.discard if reference and discard is None else discard
-    )
-    findings = record.findings
+    if not record.values.keys() & STANDARD_CHANNELS.keys():
+        present = ", ".join(record.names_in_file[:8])
+        hint = "Tables CHANNELS and REFERENCES of a compared study give channel names and scale"
+        raise FormatError(file, None, "channels of platform, tower or moorings", present, hint)
+    if discard is None:
+        discard = reference.discard if reference else min(DISCARD, float(np.ptp(record.time)) / 4)
+    records = records_of([record], STANDARD_CHANNELS, discard)
+    side = _of_records(records, label)
+    findings = records.findings
     if recording.zero or any(recording.probe):
         text = "means are relative to Zero and phases to Probe; fowtio validate corrects for both"
         findings += (ChannelFinding(NOTE, file.name, text),)
@@ -226,59 +222,50 @@ def _of_case(data: xr.Dataset, label: str) -> Side:
     )
 
 
-def _of_series(series: Record, label: str, discard: float | None) -> Side:
-    """Return the channels of a time series without its start."""
-    duration = float(series.time[-1] - series.time[0])
-    start = min(DISCARD, duration / 4) if discard is None else discard
-    kept = series.time >= series.time[0] + start
-    values = {name: channel[kept] for name, channel in series.values.items()}
-    units = {name: unit for name, unit in _UNITS.items() if name in values}
-    if not units or kept.sum() < MIN_SAMPLES:
-        present = ", ".join(series.names_in_file[:8]) if not units else f"{duration:g} s"
-        expected = "channels of platform, tower or moorings" if not units else "a longer record"
-        hint = "Tables CHANNELS and REFERENCES of a compared study give channel names and scale"
-        raise FormatError(series.source, None, expected, present, hint)
-    data = np.stack([values[name] for name in units], axis=1)
-    wave, wind, step = values.get(WAVE), values.get(WIND), series.step
-    names = tuple(units)
+def _of_records(records: Records, label: str) -> Side:
+    """Return one record. Channels at rest have only a mean and a standard deviation."""
+    (file,) = records.files
     try:
-        segment = choose_segment(len(data) * step)
+        segment = choose_segment(records.duration)
     except ValueError as error:
-        raise FormatError(series.source, None, "a record for spectra", str(error)) from None
-    found = estimate([data[:, 0] if wave is None else wave], [data], step, segment)
-    omega = 2 * np.pi * found.frequency[1:]
-    curves = partial(Curves, label=label, omega=omega, names=names, units=tuple(units.values()))
-    density = found.input_spectrum[1:] / (2 * np.pi)
-    rao = np.where(found.coherence > _COHERENT, found.coherent_rao, np.nan)[1:]
-    waves = wave is not None and np.any(wave)
-    height, period = _sea(omega, density) if waves else (None, None)
+        raise FormatError(file, None, "a record for spectra", str(error)) from None
+    spectra = estimate(records.cut_waves, records.cut_channels, records.step, segment)
+    omega = 2 * np.pi * spectra.frequency[1:]
+    units = tuple(STANDARD_CHANNELS[name] for name in records.names)
+    curves = partial(Curves, label=label, omega=omega, names=records.names, units=units)
+    height = period = transfer = None
+    if np.any(records.cut_waves):
+        height, period = _sea(omega, spectra.input_spectrum[1:] / (2 * np.pi))
+        rao = np.where(spectra.coherence > _COHERENT, spectra.coherent_rao, np.nan)
+        transfer = curves(values=rao[1:])
+    statistics = counted(records.cut_channels[0], records.step, records.names)
+    names = (*records.names, *(channel.name for channel in records.at_rest))
+    figures = {}
+    for figure in FIGURES:
+        at_rest = [getattr(channel, figure, np.nan) for channel in records.at_rest]
+        figures[figure] = np.append(getattr(statistics, figure), at_rest)
     return Side(
-        case=Path(series.source).stem,
+        case=Path(file).stem,
         wave_height=height,
         wave_period=period,
-        wind_speed=None if wind is None else float(wind.mean()),
+        wind_speed=None if records.wind is None else float(np.mean(records.cut(records.wind))),
         names=names,
-        units=tuple(units.values()),
-        figures={
-            "mean": data.mean(axis=0),
-            "std": data.std(axis=0),
-            "maximum": data.max(axis=0),
-            "minimum": data.min(axis=0),
-            "equivalent": rainflow_del([data], step, wohler_exponents(names)),
-        },
-        duration=len(data) * step,
-        spectra=curves(values=found.output_spectrum[1:] / (2 * np.pi)),
-        transfer=curves(values=rao) if waves else None,
+        units=tuple(STANDARD_CHANNELS[name] for name in names),
+        figures=figures,
+        duration=records.duration,
+        spectra=curves(values=spectra.output_spectrum[1:] / (2 * np.pi)),
+        transfer=transfer,
     )
 
 
 def _of_spectra(table: FrequencyTable, label: str) -> Side:
     """Return the channels of a file of spectra, whose means and phases are unknown."""
-    names = tuple(name for name in table.spectra if name in _UNITS)
+    names = tuple(name for name in table.spectra if name in STANDARD_CHANNELS)
     if not names:
         hint = "Name a table of RAOs in table REFERENCES of a study, and use fowtio validate"
         raise FormatError(table.source, expected="response spectra", hint=hint)
-    units, spectra = tuple(_UNITS[n] for n in names), np.stack([table.spectra[n] for n in names], 1)
+    units = tuple(STANDARD_CHANNELS[n] for n in names)
+    spectra = np.stack([table.spectra[n] for n in names], 1)
     sea = table.spectra.get(WAVE, np.zeros_like(table.omega))
     unknown = np.full(len(names), np.nan)
     spectral = stress_moments(spectra.T, table.omega)

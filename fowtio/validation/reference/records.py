@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 import numpy as np
 from scipy.integrate import cumulative_trapezoid
 
+from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.model import Model
@@ -34,8 +35,9 @@ from fowtio.formats.series.record import (
 )
 from fowtio.study.references import Reference
 from model.environment.sea import SeaState
-from model.loads.channels import ROTOR_CHANNELS
+from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
 from model.timeseries.measurement import Propagation, median_frequency
+from model.turbine.structure.channels import STRUCTURE_CHANNELS, turbine_unit
 from model.turbine.structure.kinematics import ROOT_CHANNELS
 
 ROTOR = {
@@ -46,6 +48,12 @@ ROTOR = {
     "Azimuth": "rad",
 }
 _INPUTS = {WAVE: "m", WIND: "m/s", WIND_Y: "m/s", THRUST: "N"}
+MOST_LINES = 24
+STANDARD_CHANNELS = {  # with their SI units; these are read where no model names its channels
+    **dict(MOTION_CHANNELS.values()),
+    **{name: turbine_unit(name) for name in STRUCTURE_CHANNELS},
+    **{f"{end}[{line}]": "N" for end in ("T", "T_a") for line in range(1, MOST_LINES + 1)},
+}
 LIMIT = "limit"  # severity of a finding
 AT_REST = 1e-3  # of the largest standard deviation of the same unit
 
@@ -156,36 +164,79 @@ def reference_records(
     if not sources:
         raise ValueError(f"the reference of {reference.case!r} has neither files nor time series")
     each = [read_record(source, reference, wanted, waves) for source in sources]
-    step = _common_step(each, findings)
-    each, start = [r.at_step(step) for r in each], round(reference.discard / step)
-    _check_start(each, start, reference, findings)
-    data = _in_all(each, wanted, findings)
-    if WAVE in data:
-        _check_scale(each[0].source, data[WAVE][0], step, reference, result)
-    datum = _datum(reference, result)
-    data = {name: [y + datum.get(name, 0.0) for y in values] for name, values in data.items()}
-    std = {n: max(float(np.std(y[start:])) for y in data[n]) for n in units if n in data}
-    moving = _moving(std, data, units)
-    if not moving:
+    _note_late_start(each, reference, findings)
+    records = records_of(
+        each,
+        units,
+        reference.discard,
+        datum=_datum(reference, result),
+        wind_heading=result.point.operation.wind_heading,
+        time_scale=result.model.time_scale,
+    )
+    _check_scale(records.files[0], records.waves[0], records.step, reference, result)
+    if not records.names:
         raise ModelError(
             f"{each[0].source} has none of the model's channels ({', '.join(units)}) in motion."
             f" Assign its channels ({', '.join(each[0].names_in_file[:20])}) in table CHANNELS"
         )
+    return replace(records, findings=(*records.findings, *findings))
+
+
+def records_of(
+    each: Sequence[Record],
+    units: Mapping[str, str],
+    discard: float,
+    *,
+    datum: Mapping[str, float] | None = None,
+    wind_heading: float = 0.0,
+    time_scale: float = 1.0,
+) -> Records:
+    """Bring the records of one condition to one time step, and find the channels that move.
+
+    Parameters
+    ----------
+    units : mapping
+        SI unit of each channel to compare. The records may have none of them.
+    discard : float
+        Initial transient [s].
+    datum : mapping, optional
+        Values to add to the channels of zeroed records.
+    wind_heading : float
+        Propagation direction of the mean wind [rad].
+
+    Raises
+    ------
+    ModelError
+        Too few samples follow the transient.
+    """
+    datum = datum or {}
+    findings: list[ChannelFinding] = []
+    step = _common_step(each, findings)
+    each, start = [r.at_step(step) for r in each], round(discard / step)
+    _check_length(each, start, discard)
+    data = _in_all(each, {**units, **ROTOR, **_INPUTS}, findings)
+    data = {name: [y + datum.get(name, 0.0) for y in values] for name, values in data.items()}
+    std = {n: max(float(np.std(y[start:])) for y in data[n]) for n in units if n in data}
+    moving = _moving(std, data, units)
+    channels = [
+        np.stack([data[n][k] for n in moving], axis=1) if moving else np.empty((len(r.time), 0))
+        for k, r in enumerate(each)
+    ]
     used = {r.origins[n].name for r in each for n in (*std, *_INPUTS) if n in data}
     return Records(
         files=tuple(r.source for r in each),
         step=step,
         start=start,
-        time_scale=result.model.time_scale,
+        time_scale=time_scale,
         waves=data.get(WAVE, [np.zeros_like(r.time) for r in each]),
-        wind=_along_wind(data, result.point.operation.wind_heading, findings),
+        wind=_along_wind(data, wind_heading, findings),
         wind_x=data.get(WIND),
         thrust=data.get(THRUST),
         rotor={name: data[name] for name in ROTOR if name in data},
         names=tuple(moving),
         origins={name: each[0].origins[name] for name in data},
         description=each[0].description,
-        channels=[np.stack([data[n][k] for n in moving], axis=1) for k in range(len(each))],
+        channels=channels,
         datum=np.array([datum.get(n, 0.0) for n in moving]),
         unmatched=tuple(dict.fromkeys(n for r in each for n in r.names_in_file if n not in used)),
         missing=tuple(n for n in units if n not in data),
@@ -196,6 +247,14 @@ def reference_records(
         ),
         findings=tuple(dict.fromkeys([*(f for r in each for f in r.findings), *findings])),
     )
+
+
+def finding_alerts(findings: Iterable[ChannelFinding]) -> list[Alert]:
+    """Return remarks on reference data as warnings, for comparisons without a verdict."""
+    return [
+        Alert(severity=WARNING, code="reference_data", message=f"{f.subject}: {f.text}.")
+        for f in findings
+    ]
 
 
 def comparable_channels(result: LoadCaseResult) -> dict[str, str]:
@@ -296,21 +355,25 @@ def _common_step(each: Sequence[Record], findings: list[ChannelFinding]) -> floa
     return max(steps)
 
 
-def _check_start(
-    each: Sequence[Record], start: int, reference: Reference, findings: list[ChannelFinding]
+def _note_late_start(
+    each: Sequence[Record], reference: Reference, findings: list[ChannelFinding]
 ) -> None:
-    """Note records that do not begin at zero; refuse those that end with the transient."""
+    """Note records that do not begin at zero."""
     first = sorted({round(float(r.time[0]), 3) for r in each})
     if first != [0.0] and reference.window is None and reference.discard:
         times = ", ".join(f"{t:g}" for t in first)
         text = f"the records begin at {times} s; Discard is counted from there"
         findings.append(ChannelFinding(NOTE, "time axis", text))
+
+
+def _check_length(each: Sequence[Record], start: int, discard: float) -> None:
+    """Refuse records that end with the transient."""
     shortest = min(each, key=lambda record: len(record.time))
     if len(shortest.time) - start < MIN_SAMPLES:
         raise ModelError(
             f"{shortest.source}: fewer than {MIN_SAMPLES} samples remain after"
-            f" {reference.discard:g} s of {np.ptp(shortest.time):g} s are discarded. Check Discard"
-            " and FroudeScale"
+            f" {discard:g} s of {np.ptp(shortest.time):g} s are discarded. Check Discard"
+            " and FroudeScale of a study, or the option --discard"
         )
 
 
@@ -331,7 +394,7 @@ def _in_all(
 
 
 def _moving(
-    std: dict[str, float], data: dict[str, list[np.ndarray]], units: dict[str, str]
+    std: dict[str, float], data: dict[str, list[np.ndarray]], units: Mapping[str, str]
 ) -> list[str]:
     """Return the channels that move; sway in head waves does not.
 

@@ -29,6 +29,13 @@ OTHER_BLADES = tuple(name[:-1] + blade for name in ROOT_CHANNELS for blade in "2
 _BASE = ("TwrBsFxt", "TwrBsFyt", "TwrBsFzt", "TwrBsMyt", "TwrBsMxt", "TwrBsMzt")
 _YAW_BEARING = ("YawBrMxp", "YawBrMyp", "YawBrMzp")
 _UNITS = {"RotSpeed": "rad/s", "GenPwr": "W", **dict.fromkeys(ACCELERATIONS, "m/s^2")}
+STRUCTURE_CHANNELS = (*ACCELERATIONS, *_BASE, *_YAW_BEARING, *ROOT_CHANNELS)
+"""The accelerations of the nacelle, and the loads at tower base, yaw bearing and blade root."""
+
+
+def turbine_unit(channel: str) -> str:
+    """Return the SI unit of a channel of the turbine."""
+    return _UNITS.get(channel, "N m" if "M" in channel else "N")
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -52,7 +59,7 @@ class TurbineChannels:
     @property
     def units(self) -> tuple[str, ...]:
         """SI units."""
-        return tuple(_UNITS.get(name, "N m" if "M" in name else "N") for name in self.names)
+        return tuple(map(turbine_unit, self.names))
 
 
 def turbine_channels(

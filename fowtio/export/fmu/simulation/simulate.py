@@ -1,4 +1,4 @@
-"""Simulation of an FMU: time series, and a comparison with a record driven by the same waves."""
+"""Simulation of an FMU, driven by a table of inputs or by the waves and wind of a record."""
 
 from __future__ import annotations
 
@@ -13,51 +13,23 @@ from fowtio.export.fmu.simulation.discon import BladedController
 from fowtio.export.fmu.simulation.input_table import read_input_table, table_inputs
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.formats.openfast.native import NativeLibrary
-from fowtio.formats.series.read import read_timeseries
+from fowtio.formats.series.channels import WAVE, WIND
+from fowtio.formats.series.record import Record, RecordSetup, read_record
 from fowtio.formats.text import is_number, number
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import channel_unit
-from fowtio.progress import log
 from model import fourier
-from model.describe import brief_repr, internal
+from model.describe import brief_repr
+from model.loads.channels import MOTION_CHANNELS
 from model.turbine.aero.performance import RotorPerformance, wind_from_load
 
-WAVE = "Wave1Elev"
 # torque, speed and pitch tell the wind over the rotor
-ROTOR = ("RtAeroMxh", "RotSpeed", "BldPitch1")
-HUB_WINDS = ("Wind1VelX", "WindHubVelX")
+ROTOR = {"RtAeroMxh": "N m", "RotSpeed": "rad/s", "BldPitch1": "rad"}
 GRADIENTS = "Wind.GradientIntensity"  # records of OpenFAST do not tell the gradients themselves
 TURBULENCE = "Wind.TurbulenceIntensity"
 SMOOTH = 0.03  # see `_is_coherent`; IEC's turbulence has more than 0.1
-DURATION, STEP, DISCARD = 600.0, 0.1, 2000.0  # s, by default
+DURATION, STEP = 600.0, 0.1  # s, by default
 MAX_STEPS = 1e7  # about 2 GB of outputs
-AT_REST = 1e-3  # of the largest of the same unit: a channel that moves less is not compared
-
-
-@dataclass(frozen=True, kw_only=True)
-class ChannelMatch:
-    """One output of the FMU beside the record, after the transient.
-
-    Attributes
-    ----------
-    name, channel, unit : str
-        Output of the FMU, channel of the record, SI unit.
-    std, std_reference : float
-        Standard deviations.
-    std_error : float
-        Error of the first, a fraction.
-    difference : float
-        Standard deviation of the difference over that of the record.
-    """
-
-    name: str = internal()
-    channel: str
-    unit: str = internal()
-    std: float
-    std_reference: float
-    std_error: float
-    correlation: float
-    difference: float
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -73,8 +45,8 @@ class Simulation:
     values : (t, c) array
     reference : TimeSeries, or None
         Record of another simulation in the same waves.
-    discard : float
-        Start of the comparison [s].
+    channels : dict of str to int
+        Index of the outputs that OpenFAST has too, by their names there.
     driven_by : dict of str to str
         Channel of the record behind each input of the FMU.
     libraries : tuple of NativeLibrary
@@ -87,75 +59,30 @@ class Simulation:
     units: tuple[str, ...]
     values: np.ndarray
     reference: TimeSeries | None
-    discard: float
-    matches: tuple[ChannelMatch, ...]
+    channels: dict[str, int]
     driven_by: dict[str, str]
     libraries: tuple[NativeLibrary, ...] = ()
 
     __repr__ = brief_repr
 
 
-def simulate_fmu(
+def run_fmu(
     path: str | Path,
     *,
-    duration: float | None = None,
-    step: float | None = None,
-    elevation: str | Path | None = None,
-    inputs: str | Path | None = None,
-    controller: str | Path | None = None,
-    library: str | Path | None = None,
-    start: Mapping[str, float] | None = None,
-    outputs: Sequence[str] | None = None,
-    discard: float | None = None,
-    allow_deck_libraries: bool = False,
-    note: Callable[[str], None] = log.warning,
+    duration: float | None,
+    step: float | None,
+    reference: TimeSeries | None,
+    inputs: str | Path | None,
+    controller: str | Path | None,
+    library: str | Path | None,
+    start: Mapping[str, float] | None,
+    outputs: Sequence[str] | None,
+    allow_deck_libraries: bool,
+    note: Callable[[str], None],
 ) -> Simulation:
-    """Simulate an FMU in co-simulation.
-
-    Parameters
-    ----------
-    duration, step : float, optional
-        By default 600 s in steps of 0.1 s; with a record its duration less
-        Wave.TimeShift, and a fraction of its step
-        [s].
-    elevation : str or Path, optional
-        Time series of OpenFAST whose wave elevation (Wave1Elev) and wind drive the FMU.
-    inputs : str or Path, optional
-        Table with the time and any inputs of the FMU, such as "Rotor.BladePitch (deg)". They take
-        precedence over record and controller. Without a record, its end is the default duration.
-    controller : str or Path, optional
-        Input file of ROSCO (DISCON.IN), which then sets blade pitch and generator torque.
-    library : str or Path, optional
-        Another controller with a Bladed interface, by default that of the package rosco.
-    start : mapping of str to float, optional
-        Parameters by name, such as Sea.Hs.
-    outputs : sequence of str, optional
-        By default all.
-    discard : float, optional
-        Start of the comparison with the record, by default 2000 s, or half of a shorter record.
-    allow_deck_libraries : bool
-        Let ROSCO load an external controller that its input file names (Ext_Mode).
-    note : callable
-        Receives a line before each native library is loaded.
-
-    Raises
-    ------
-    FormatError
-        A file cannot be read, or the FMU has no variable of that name.
-    ModelError
-        The FMU refuses a parameter, or the duration or step is out of range.
-
-    Examples
-    --------
-    >>> exported = fowtio.export_fmu(fowtio.build("my_study/input/oc4.fst"), "oc4.fmu")
-    >>> simulation = fowtio.simulate_fmu("oc4.fmu", duration=600.0, start={"Sea.Hs": 3.0})
-    """
-    for name, value in (("duration", duration), ("step", step), ("discard", discard)):
-        if value is not None and not (0 < value < np.inf or (value == 0 and name == "discard")):
-            raise ModelError(f"the {name} is {value:g} s; expected a positive number")
-    record = None if elevation is None else read_timeseries(elevation)
+    """Run an FMU in the waves and wind of a reference; `fowtio.simulate_fmu` has the details."""
     table = None if inputs is None else read_input_table(inputs)
-    if duration is None and record is None and table is not None:
+    if duration is None and reference is None and table is not None:
         duration = float(table.time[-1])
     libraries = []
 
@@ -164,6 +91,7 @@ def simulate_fmu(
         note(f"Loading the native library {loaded}")
 
     with Runner(path) as runner:
+        record = None if reference is None else _driving_record(runner, reference)
         step, steps = _steps(runner, record, duration, step)
         drive = _Drive() if record is None else _drive(runner, record, step, steps)
         if table is not None:
@@ -184,35 +112,46 @@ def simulate_fmu(
         values = runner.run(steps, step, drive.inputs, names, parameters, controller=control)
         units = tuple(runner.variables[n].unit or "1" for n in names)
         channels = runner.about.get("openfast_channels", {})
-    simulation = Simulation(
+    return Simulation(
         path=Path(path),
         time=np.arange(steps + 1) * step,
         names=tuple(names),
         units=units,
         values=values,
-        reference=record,
-        discard=min(DISCARD, steps * step / 2) if discard is None else discard,
-        matches=(),
+        reference=reference,
+        channels={channels[name]: k for k, name in enumerate(names) if name in channels},
         driven_by=drive.driven_by,
         libraries=tuple(libraries),
     )
-    return simulation if record is None else _with_matches(simulation, record, channels)
+
+
+def _driving_record(runner: Runner, reference: TimeSeries) -> Record:
+    """Read the waves, and the channels that tell the wind if the FMU has that input."""
+    if "Wave.Elevation" not in runner.variables:
+        raise FormatError(
+            runner.path,
+            expected="an FMU with the input Wave.Elevation",
+            found=", ".join(runner.names("input")) or "no input",
+        )
+    units = {WAVE: "m"}
+    if "Wind.Speed" in runner.variables:
+        units[WIND] = "m/s"
+        if "rotor" in runner.notes:
+            units |= ROTOR | dict(MOTION_CHANNELS.values())
+    record = read_record(reference, RecordSetup(), units)
+    if WAVE not in record.values:
+        present = ", ".join(reference.names[:8])
+        raise FormatError(reference.source, expected=f"the channel {WAVE}", found=present)
+    return record
 
 
 def _steps(
-    runner: Runner, record: TimeSeries | None, duration: float | None, step: float | None
+    runner: Runner, record: Record | None, duration: float | None, step: float | None
 ) -> tuple[float, int]:
     """Step [s] and number of steps; with a record a fraction of its step, up to its duration."""
     step = step or STEP
     if record is not None:
-        if "Wave.Elevation" not in runner.variables:
-            raise FormatError(
-                runner.path,
-                expected="an FMU with the input Wave.Elevation",
-                found=", ".join(runner.names("input")) or "no input",
-            )
-        record_step = float(np.median(np.diff(record.time)))
-        step = record_step / max(1, round(record_step / step))
+        step = record.step / max(1, round(record.step / step))
         known = float(record.time[-1] - record.time[0])
         # later waves are not known
         duration = duration or known - runner.constant("Wave.TimeShift")
@@ -236,21 +175,20 @@ class _Drive:
         return replace(self, inputs=self.inputs | inputs, driven_by=channels)
 
 
-def _drive(runner: Runner, record: TimeSeries, step: float, steps: int) -> _Drive:
+def _drive(runner: Runner, record: Record, step: float, steps: int) -> _Drive:
     """Waves and wind of a record, on the steps of the FMU."""
-    waves, shift, drive = record.channel(WAVE), runner.constant("Wave.TimeShift"), _Drive()
+    waves, shift, drive = record.values[WAVE], runner.constant("Wave.TimeShift"), _Drive()
     drive.inputs["Wave.Elevation"] = _resampled(record, waves, step, steps, shift)
-    drive.driven_by["Wave.Elevation"] = WAVE
+    drive.driven_by["Wave.Elevation"] = record.origins[WAVE].name
     seas = {"Sea.Hs": 4 * float(waves.std()), "Swell.Hs": 0.0}  # drag follows them
     known = {n: min(v, runner.largest(n)) for n, v in seas.items() if n in runner.variables}
     drive.start.update(known)
     if "Wind.Speed" not in runner.variables:
         return drive
-    hub_wind = _hub_wind(record)
-    if hub_wind is not None and _is_coherent(record.time, record.channel(hub_wind)):
-        time = np.arange(steps + 1) * step
-        drive.inputs["Wind.Speed"] = np.interp(time, *reference_series(record, hub_wind))
-        drive.driven_by["Wind.Speed"] = f"{hub_wind} (coherent)"
+    if WIND in record.values and _is_coherent(record.time, record.values[WIND]):
+        time = record.time[0] + np.arange(steps + 1) * step
+        drive.inputs["Wind.Speed"] = np.interp(time, record.time, record.values[WIND])
+        drive.driven_by["Wind.Speed"] = f"{record.origins[WIND].name} (coherent)"
     elif (wind := _wind(record, runner.notes)) is not None:
         drive.driven_by["Wind.Speed"], speed = wind
         drive.inputs["Wind.Speed"] = _resampled(record, speed, step, steps)
@@ -277,13 +215,13 @@ def start_values(texts: Sequence[str]) -> dict[str, float]:
 
 
 def reference_series(record: TimeSeries, channel: str) -> tuple[np.ndarray, np.ndarray]:
-    """Time from zero [s] and values in SI of a channel of a record."""
+    """Time from zero [s] and values in SI of a channel by its name in the file, for scripts."""
     unit = channel_unit(record.unit(channel))
     return record.time - record.time[0], record.channel(channel) * (unit[1] if unit else 1.0)
 
 
 def _resampled(
-    record: TimeSeries, values: np.ndarray, step: float, steps: int, shift: float = 0.0
+    record: Record, values: np.ndarray, step: float, steps: int, shift: float = 0.0
 ) -> np.ndarray:
     """Values (steps + 1) of a record, `shift` seconds ahead.
 
@@ -291,22 +229,21 @@ def _resampled(
     the short waves. After its end the record starts again.
     """
     count = len(record.time) - 1
-    record_step = (record.time[-1] - record.time[0]) / count
-    finer = max(1, round(record_step / step))
-    ahead = np.exp(2j * np.pi * np.fft.rfftfreq(count, record_step) * shift)
+    finer = max(1, round(record.step / step))
+    ahead = np.exp(2j * np.pi * np.fft.rfftfreq(count, record.step) * shift)
     period = fourier.series(fourier.amplitudes(values[:count]) * ahead, count * finer)
     return period[np.arange(steps + 1) % len(period)]
 
 
-def _wind(record: TimeSeries, notes: dict) -> tuple[str, np.ndarray] | None:
+def _wind(record: Record, notes: dict) -> tuple[str, np.ndarray] | None:
     """Wind over the rotor in a record, and the channels that tell it; None without.
 
     With a rotor table in the FMU it is the wind in which the rotor has its torque, less the motion
     of the hub; otherwise that at the hub with the amplitudes of the average over the rotor.
     """
     count = len(record.time) - 1
-    hertz = np.fft.rfftfreq(count, (record.time[-1] - record.time[0]) / count)
-    if "rotor" in notes and set(ROTOR) <= set(record.names):
+    hertz = np.fft.rfftfreq(count, record.step)
+    if "rotor" in notes and set(ROTOR) <= set(record.values):
         table = notes["rotor"]
         performance = RotorPerformance(
             pitch=np.array(table["pitch"]),
@@ -316,21 +253,20 @@ def _wind(record: TimeSeries, notes: dict) -> tuple[str, np.ndarray] | None:
             radius=table["radius"],
             air_density=table["air_density"],
         )
-        torque, speed, pitch = (reference_series(record, n)[1] for n in ROTOR)
+        torque, speed, pitch = (record.values[n] for n in ROTOR)
         relative = wind_from_load(performance, speed, pitch, torque)
         relative /= np.interp(relative.mean(), *notes.get("wind_factor", ([0.0], [1.0])))
         centred = {"PtfmSurge": 1.0, "PtfmPitch": notes["hub_height_m"], "TTDspFA": 1.0}
         arms = notes.get("hub_displacement", centred)  # FMUs of version 0.3 lack this note
-        hub = sum(reference_series(record, n)[1] * a for n, a in arms.items() if n in record.names)
+        hub = sum(record.values[n] * a for n, a in arms.items() if n in record.values)
         moved = fourier.filtered((hub + 0 * speed)[:count], 2j * np.pi * hertz)
         return ", ".join(ROTOR), relative + np.append(moved, moved[0])
-    name = _hub_wind(record)
-    if name is None:
+    if WIND not in record.values:
         return None
     gain = np.interp(hertz, notes.get("rotor_gain_hz", [0.0]), notes.get("rotor_gain", [1.0]))
     gain[0] = 1.0
-    wind = fourier.filtered(record.channel(name)[:count], gain)
-    return name, np.append(wind, wind[0])
+    wind = fourier.filtered(record.values[WIND][:count], gain)
+    return record.origins[WIND].name, np.append(wind, wind[0])
 
 
 def _is_coherent(time: np.ndarray, wind: np.ndarray) -> bool:
@@ -344,50 +280,9 @@ def _is_coherent(time: np.ndarray, wind: np.ndarray) -> bool:
     return not len(roughness) or bool(np.quantile(roughness, 0.25) <= SMOOTH * wind.std())
 
 
-def _hub_wind(record: TimeSeries) -> str | None:
-    """Channel of the wind at the hub in a record; None without one."""
-    return next((n for n in HUB_WINDS if n in record.names), None)
-
-
-def _turbulence_intensity(record: TimeSeries) -> float:
+def _turbulence_intensity(record: Record) -> float:
     """Turbulence intensity of the wind at the hub in a record, 0 without one."""
-    name = _hub_wind(record)
-    if name is None or (wind := record.channel(name)).mean() <= 0:
+    wind = record.values.get(WIND)
+    if wind is None or wind.mean() <= 0:
         return 0.0
     return float(min(wind.std() / wind.mean(), 1.0))
-
-
-def _with_matches(
-    simulation: Simulation, record: TimeSeries, channels: dict[str, str]
-) -> Simulation:
-    """The simulation with the outputs compared that the record has and that move there."""
-    present, late = {n.lower() for n in record.names}, simulation.time >= simulation.discard
-    references = {}
-    largest: dict[str, float] = {}
-    for k, name in enumerate(simulation.names):
-        if channels.get(name, "").lower() in present:
-            time, values = reference_series(record, channels[name])
-            references[k] = np.interp(simulation.time[late], time, values)
-            unit = simulation.units[k]
-            largest[unit] = max(largest.get(unit, 0.0), float(references[k].std()))
-    matches = []
-    for k, reference in references.items():
-        name, unit, values = simulation.names[k], simulation.units[k], simulation.values[late, k]
-        if reference.std() <= AT_REST * largest[unit]:
-            continue
-        difference = (values - values.mean()) - (reference - reference.mean())
-        matches.append(
-            ChannelMatch(
-                name=name,
-                channel=channels[name],
-                unit=unit,
-                std=float(values.std()),
-                std_reference=float(reference.std()),
-                std_error=float(values.std() / reference.std() - 1),
-                correlation=float(np.corrcoef(values, reference)[0, 1])
-                if values.std() > 0
-                else 0.0,
-                difference=float(difference.std() / reference.std()),
-            )
-        )
-    return replace(simulation, matches=tuple(matches))

@@ -9,7 +9,6 @@ import numpy as np
 import pandas as pd
 
 from fowtio.atomic import atomic_folder
-from fowtio.export.fmu.simulation.simulate import ChannelMatch, Simulation, reference_series
 from fowtio.formats.csv_file import write_csv
 from fowtio.report.chart import (
     BLUE,
@@ -27,13 +26,14 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.plot import save
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns
+from fowtio.validation.fmu.comparison import ChannelMatch, ComparedSimulation
 
 SHOWN, PANELS = 600.0, 8  # s and outputs in the figure
 _FMI_UNITS = {"N.m": "N m", "m/s2": "m/s^2", "rad/s2": "rad/s²"}  # as written elsewhere
 
 
 def write_simulation(
-    simulation: Simulation, folder: str | Path, *, figures: bool = True
+    simulation: ComparedSimulation, folder: str | Path, *, figures: bool = True
 ) -> list[Path]:
     """Write the time series of an FMU.
 
@@ -62,7 +62,7 @@ def write_simulation(
     return [folder / name for name in written]
 
 
-def simulation_document(simulation: Simulation, files: Sequence[Path]) -> Document:
+def simulation_document(simulation: ComparedSimulation, files: Sequence[Path]) -> Document:
     """Return the statistics of a simulation, or its comparison with the record."""
     title = (
         f"{simulation.path.name}, {simulation.time[-1]:g} s in steps of {simulation.time[1]:g} s"
@@ -88,7 +88,7 @@ def simulation_document(simulation: Simulation, files: Sequence[Path]) -> Docume
         },
     }
     table = _match_table(simulation) if simulation.matches else _statistics_table(simulation)
-    return Document(title=title, summary=[table], data=data, files=files)
+    return Document(title=title, summary=[table], data=data, files=files, alerts=simulation.alerts)
 
 
 def _shown_unit(unit: str, name: str) -> tuple[str, float]:
@@ -98,22 +98,23 @@ def _shown_unit(unit: str, name: str) -> tuple[str, float]:
     return display_unit(_FMI_UNITS.get(unit, unit))
 
 
-def _match_table(simulation: Simulation) -> Table:
+def _match_table(simulation: ComparedSimulation) -> Table:
     rows = []
     for m in simulation.matches:
         unit, factor = _shown_unit(m.unit, m.name)
         stds = m.std * factor, m.std_reference * factor
-        rows.append((m.name, m.channel, unit, *stds, 100 * m.std_error, m.correlation))
+        errors = 100 * m.std_error, 100 * m.mean_error, 100 * m.equivalent_error
+        rows.append((m.name, m.channel, unit, *stds, *errors, m.correlation))
     heads = columns(
         f"Output | Channel | Unit | σ FMU [{ROW}] | σ reference [{ROW}]",
-        "Difference [%] | Correlation [:.4f]",
+        "σ error [%:.1f] | Mean error [%:.1f] | DEL error [%:.1f] | Correlation [:.4f]",
     )
     title = "FMU and reference, driven by the same waves"
     note = f"After the first {simulation.discard:g} s."
     return Table(name="comparison", title=title, columns=heads, rows=tuple(rows), note=note)
 
 
-def _statistics_table(simulation: Simulation) -> Table:
+def _statistics_table(simulation: ComparedSimulation) -> Table:
     rows = []
     means, stds = simulation.values.mean(axis=0), simulation.values.std(axis=0)
     for name, unit, mean, std in zip(simulation.names, simulation.units, means, stds, strict=True):
@@ -125,10 +126,17 @@ def _statistics_table(simulation: Simulation) -> Table:
 
 
 def _match_frame(matches: Sequence[ChannelMatch]) -> pd.DataFrame:
-    return pd.DataFrame(matches).rename(columns={"name": "output", "std": "std_fmu"})
+    fields = [
+        *("name", "channel", "unit"),
+        *("std", "std_reference", "std_error", "correlation", "difference"),
+        *("mean", "mean_reference", "mean_error"),
+        *("equivalent", "equivalent_reference", "equivalent_error"),
+    ]
+    headings = {"name": "output"} | {name: f"{name}_fmu" for name in ("std", "mean", "equivalent")}
+    return pd.DataFrame(matches)[fields].rename(columns=headings)
 
 
-def _drawing(simulation: Simulation) -> Drawing:
+def _drawing(simulation: ComparedSimulation) -> Drawing:
     """The last minutes of the outputs, with the record."""
 
     names = [m.name for m in simulation.matches] or [
@@ -145,16 +153,18 @@ def _drawing(simulation: Simulation) -> Drawing:
     )
 
 
-def _panel(simulation: Simulation, name: str) -> Panel:
+def _panel(simulation: ComparedSimulation, name: str) -> Panel:
     """Return one output, with the record if it has the channel."""
 
     k, start = simulation.names.index(name), simulation.time[-1] - SHOWN
     unit, factor = _shown_unit(simulation.units[k], name)
     channel = next((m.channel for m in simulation.matches if m.name == name), None)
     series = {"FMU": (simulation.time, simulation.values[:, k], BLUE, 1.1)}
-    if channel is not None and simulation.reference is not None:
-        record = reference_series(simulation.reference, channel)
-        series = {"reference": (*record, INK, 1.0)} | series
+    records = simulation.records
+    if channel is not None and records is not None:
+        recorded = records.channels[0][:, records.names.index(channel)]
+        time = np.arange(len(recorded)) * records.step
+        series = {"reference": (time, recorded, INK, 1.0)} | series
     curves = [
         Curve(x=t[t >= start], y=y[t >= start] * factor, label=label, colour=colour, width=width)
         for label, (t, y, colour, width) in series.items()

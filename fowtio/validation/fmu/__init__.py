@@ -1,0 +1,1 @@
+"""An FMU beside the record whose waves and wind drive it."""

@@ -1,0 +1,201 @@
+"""Simulation of an FMU, and its errors against a record in the same waves and wind."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import Alert
+from fowtio.errors import FormatError, ModelError
+from fowtio.export.fmu.simulation.simulate import Simulation, run_fmu
+from fowtio.formats.series.channels import NOTE, WAVE, ChannelFinding
+from fowtio.formats.series.read import read_timeseries
+from fowtio.formats.series.record import RecordSetup, read_record
+from fowtio.formats.timeseries import TimeSeries
+from fowtio.progress import log
+from fowtio.validation.evaluation import channel_errors
+from fowtio.validation.reference.counting import counted
+from fowtio.validation.reference.records import Records, finding_alerts, records_of
+from fowtio.validation.results import ChannelErrors
+from model.describe import brief_repr, internal
+from model.timeseries.reconstruct import correlation
+
+DISCARD = 2000.0  # s, by default
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class ChannelMatch(ChannelErrors):
+    """One output of the FMU beside the record, after the transient.
+
+    Attributes
+    ----------
+    name, channel, unit : str
+        Output of the FMU, its name in OpenFAST, and its SI unit.
+    correlation : float
+        Zero for an output that does not vary.
+    difference : float
+        Standard deviation of the difference over that of the record.
+    """
+
+    name: str = internal()
+    channel: str
+    unit: str = internal()
+    correlation: float
+    difference: float
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class ComparedSimulation(Simulation):
+    """Time series of an FMU, and their errors if a record has the same channels.
+
+    Attributes
+    ----------
+    discard : float
+        Start of the comparison [s].
+    records : Records or None
+        The part of the reference that was simulated.
+    matches : tuple of ChannelMatch
+        One for each channel that moves in it.
+    alerts : tuple of Alert
+        Remarks on the reference.
+    """
+
+    discard: float
+    records: Records | None = None
+    matches: tuple[ChannelMatch, ...] = ()
+    alerts: tuple[Alert, ...] = ()
+
+    __repr__ = brief_repr
+
+
+def simulate_fmu(
+    path: str | Path,
+    *,
+    duration: float | None = None,
+    step: float | None = None,
+    elevation: str | Path | None = None,
+    inputs: str | Path | None = None,
+    controller: str | Path | None = None,
+    library: str | Path | None = None,
+    start: Mapping[str, float] | None = None,
+    outputs: Sequence[str] | None = None,
+    discard: float | None = None,
+    allow_deck_libraries: bool = False,
+    note: Callable[[str], None] = log.warning,
+) -> ComparedSimulation:
+    """Simulate an FMU in co-simulation, and compare it with the record that drives it.
+
+    Parameters
+    ----------
+    duration, step : float, optional
+        By default 600 s in steps of 0.1 s; with a record its duration less
+        Wave.TimeShift, and a fraction of its step
+        [s].
+    elevation : str or Path, optional
+        Time series whose wave elevation (Wave1Elev) and wind drive the FMU; see `read_timeseries`.
+    inputs : str or Path, optional
+        Table with the time and any inputs of the FMU, such as "Rotor.BladePitch (deg)". They take
+        precedence over record and controller. Without a record, its end is the default duration.
+    controller : str or Path, optional
+        Input file of ROSCO (DISCON.IN), which then sets blade pitch and generator torque.
+    library : str or Path, optional
+        Another controller with a Bladed interface, by default that of the package rosco.
+    start : mapping of str to float, optional
+        Parameters by name, such as Sea.Hs.
+    outputs : sequence of str, optional
+        By default all.
+    discard : float, optional
+        Start of the comparison with the record, by default 2000 s, or half of a shorter record.
+    allow_deck_libraries : bool
+        Let ROSCO load an external controller that its input file names (Ext_Mode).
+    note : callable
+        Receives a line before each native library is loaded.
+
+    Raises
+    ------
+    FormatError
+        A file cannot be read, or the FMU has no variable of that name.
+    ModelError
+        The FMU refuses a parameter, or the duration or step is out of range.
+
+    Examples
+    --------
+    >>> exported = fowtio.export_fmu(fowtio.build("my_study/input/oc4.fst"), "oc4.fmu")
+    >>> simulation = fowtio.simulate_fmu("oc4.fmu", duration=600.0, start={"Sea.Hs": 3.0})
+    """
+    for name, value in (("duration", duration), ("step", step), ("discard", discard)):
+        if value is not None and not (0 < value < np.inf or (value == 0 and name == "discard")):
+            raise ModelError(f"the {name} is {value:g} s; expected a positive number")
+    simulation = run_fmu(
+        path,
+        duration=duration,
+        step=step,
+        reference=None if elevation is None else read_timeseries(elevation),
+        inputs=inputs,
+        controller=controller,
+        library=library,
+        start=start,
+        outputs=outputs,
+        allow_deck_libraries=allow_deck_libraries,
+        note=note,
+    )
+    if discard is None:
+        discard = min(DISCARD, float(simulation.time[-1]) / 2)
+    return compare_simulation(simulation, discard)
+
+
+def compare_simulation(simulation: Simulation, discard: float) -> ComparedSimulation:
+    """Compare the outputs of an FMU with its reference, after a transient [s]."""
+    uncompared = ComparedSimulation(**vars(simulation), discard=discard)
+    if simulation.reference is None:
+        return uncompared
+    try:
+        records = _simulated_part(simulation, simulation.reference, discard)
+    except (FormatError, ModelError) as error:  # the time series are still of use
+        finding = ChannelFinding(NOTE, "The FMU is not compared", str(error).rstrip("."))
+        return replace(uncompared, alerts=tuple(finding_alerts([finding])))
+    return replace(
+        uncompared,
+        records=records,
+        matches=tuple(_matches(simulation, records)) if records.names else (),
+        alerts=tuple(finding_alerts(records.findings)),
+    )
+
+
+def _simulated_part(simulation: Simulation, reference: TimeSeries, discard: float) -> Records:
+    """Read the channels of the FMU's outputs, for the time that both have."""
+    units = {channel: simulation.units[k] for channel, k in simulation.channels.items()}
+    units.pop("Azimuth", None)  # beside its sawtooth, small rotations would count as at rest
+    start = reference.time[0]
+    end = min(start + simulation.time[-1], reference.time[-1])
+    record = read_record(reference, RecordSetup(window=(start, end)), units | {WAVE: "m"})
+    return records_of([record], units, discard)
+
+
+def _matches(simulation: Simulation, records: Records) -> Iterator[ChannelMatch]:
+    """Compare at the samples of the record, so that both sides miss the same peaks."""
+    (recorded,) = records.cut_channels
+    time = (records.start + np.arange(len(recorded))) * records.step
+    outputs = [simulation.channels[channel] for channel in records.names]
+    simulated = np.column_stack(
+        [np.interp(time, simulation.time, simulation.values[:, k]) for k in outputs]
+    )
+    errors = channel_errors(
+        counted(simulated, records.step, records.names),
+        counted(recorded, records.step, records.names),
+        records.datum,
+    )
+    correlations = np.nan_to_num(correlation(simulated, recorded))
+    differences = (simulated - recorded).std(axis=0) / recorded.std(axis=0)
+    for k, output in enumerate(outputs):
+        yield ChannelMatch(
+            **asdict(errors[k]),
+            name=simulation.names[output],
+            channel=records.names[k],
+            unit=simulation.units[output],
+            correlation=float(correlations[k]),
+            difference=float(differences[k]),
+        )
