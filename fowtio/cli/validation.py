@@ -1,5 +1,6 @@
 """Commands that compare results."""
 
+from dataclasses import replace
 from pathlib import Path
 from typing import Annotated
 
@@ -34,6 +35,7 @@ app = typer.Typer()
 )
 @presented
 def compare(
+    context: typer.Context,
     sources: Annotated[
         list[Path],
         typer.Argument(
@@ -51,12 +53,25 @@ def compare(
     figures: FIGURES = True,
     images: IMAGES = False,
 ) -> Document:
-    """Compare designs, versions of a deck, or programs."""
+    """Compare designs, versions of a deck, or programs.
+
+    A model is analysed in the conditions of the first time series. With folders of time series, the
+    report is that of fowtio validate.
+    """
     from fowtio.report.folder import write_document
-    from fowtio.validation.compare.comparison import compare
+    from fowtio.validation.compare.comparison import compare, is_model
     from fowtio.validation.compare.report import comparison_document
+    from fowtio.validation.report import validation_document
+    from fowtio.validation.study import validate_records
 
     folder = output_folder(out, "comparison")
+    models = [path for path in sources if is_model(path)]
+    if len(models) == 1 and any(p.is_dir() and not (p / "results.nc").exists() for p in sources):
+        refuse_options(context, "case", "each record of a folder has its own load case")
+        records = [path for path in sources if path not in models]
+        validation = validate_records(models[0], records, folder, discard=discard)
+        document = replace(validation_document(validation), passed=True)
+        return write_document(document, folder, figures=figures, images=images)
     comparison = compare(sources, case=case, discard=discard)
     given = {"case": case, "discard": discard}
     options = [f"--{name}={value}" for name, value in given.items() if value is not None]

@@ -210,7 +210,7 @@ def test_errors_pass_between_processes():
 
 @pytest.mark.extended
 def test_white_noise_has_the_rao_errors_of_the_bundled_study(oc4_folder, oc4_validation, tmp_path):
-    """One percentage point allows for another transient, and for the deck in place of .lin files."""
+    """One percentage point allows for another transient, and for a turbine without .lin files."""
     deck, records = oc4_folder / "input/oc4.fst", oc4_folder / "reference/wn7_s*.outb"
     (inferred,) = fowtio.validate_records(deck, records, tmp_path, quadratic_drag=False).comparisons
     errors = [{c.name: c.rao_error for c in v.channels} for v in (inferred, oc4_validation)]
@@ -228,7 +228,7 @@ def test_operation_has_the_errors_of_the_bundled_study(oc4_folder, tmp_path):
 
 
 def test_a_regular_wave_gives_one_point_of_the_raos(oc4_folder, tmp_path):
-    """OpenFAST had H = 4 m, T = 10 s and a heading of 30°. 5 % is the target against other codes."""
+    """OpenFAST had H = 4 m, T = 10 s and a heading of 30°. The target of accuracy is 5 %."""
     deck, record = oc4_folder / "input/oc4.fst", oc4_folder / "reference/regular.outb"
     validation = fowtio.validate_records(deck, record, tmp_path)
     sea = validation.inferred[0].sea

@@ -36,7 +36,8 @@ OF_COMMANDS = {
     "without_a_deck": ([f"validate {_OC4}/oc4_files.fowt"], "validation_*.png"),
     "code_to_code": (
         [
-            "validate my_study/input/oc4.fst my_study/reference/wn7_s*.outb my_study/reference/decay_*"
+            "validate my_study/input/oc4.fst my_study/reference/wn7_s*.outb"
+            " my_study/reference/decay_*"
         ],
         "validation.html",
     ),

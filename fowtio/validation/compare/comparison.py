@@ -17,7 +17,14 @@ from fowtio.study.references import Reference
 from fowtio.study.study_file import load
 from fowtio.validation.compare.report import all_tables
 from fowtio.validation.compare.results import CaseComparison, Comparison
-from fowtio.validation.compare.sources import ComparedSource, Side, read_source
+from fowtio.validation.compare.sources import (
+    TIME_SERIES,
+    ComparedSource,
+    Side,
+    model_in_conditions,
+    read_source,
+)
+from fowtio.validation.reference.records import finding_alerts
 
 _CONDITIONS = (  # name, unit, largest relative and absolute difference without an alert
     ("wave_height", "significant wave height", "m", 0.05, 0.05),
@@ -40,8 +47,9 @@ def compare(
     paths : sequence of path, or mapping of label to path or StudyResults
         At least two; the first one is the reference.
     case : str, optional
-        Compare this load case only. By default all load cases whose names the studies share; beside
-        a time series or RAFT's spectra, the load case with the most similar sea and wind.
+        Compare this load case only. By default all load cases whose names the studies share. Beside
+        a time series that no study names, models are analysed in its conditions. Beside other
+        records, the load case with the most similar sea and wind is taken.
     discard : float, optional
         Start of time series that is left out [s].
 
@@ -61,14 +69,36 @@ def compare(
         for path in paths:
             require_type("a source", path, str | Path, "a path; pass results as {label: results}")
         paths = dict(zip(unique_labels(paths), paths, strict=True))
-    named = _references(paths.values(), case)
-    sources = tuple(
-        read_source(item, label, discard=discard, reference=named.get(str(item)))
-        for label, item in zip(map(str, paths), paths.values(), strict=True)
-    )
+    sources = _sources({str(label): item for label, item in paths.items()}, case, discard)
     cases = tuple(_cases(sources, case))
     found = Comparison(sources=sources, cases=cases, alerts=tuple(_alerts(sources, cases)))
     return replace(found, tables=tuple(all_tables(found)))
+
+
+def is_model(item: object) -> bool:
+    """Return whether a source is the path of a study or deck."""
+    return isinstance(item, str | Path) and Path(item).suffix.lower() in (".fowt", ".fst")
+
+
+def _sources(
+    items: Mapping[str, str | Path | StudyResults], case: str | None, discard: float | None
+) -> tuple[ComparedSource, ...]:
+    """Read all sources. Models take the conditions of a record, unless its load case is given."""
+    named = _references(items.values(), case)
+    models = {label: Path(str(item)) for label, item in items.items() if is_model(item)}
+    sources = {
+        label: read_source(item, label, discard=discard, reference=named.get(str(item)))
+        for label, item in items.items()
+        if label not in models
+    }
+    records = [source.path for source in sources.values() if source.kind == TIME_SERIES]
+    for label, path in models.items():
+        names_record = named and path.suffix.lower() == ".fowt"
+        if records and case is None and not names_record:
+            sources[label] = model_in_conditions(path, label, records[0], discard)
+        else:
+            sources[label] = read_source(path, label)
+    return tuple(sources[label] for label in items)
 
 
 def _references(items: Iterable[object], case: str | None) -> dict[str, Reference]:
@@ -126,11 +156,7 @@ def _distance(side: Side, other: Side) -> float:
 
 def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) -> list[Alert]:
     """Return the remarks on records, and the load cases whose sources differ in seas or winds."""
-    out = [
-        Alert(severity=WARNING, code="reference_data", message=f"{f.subject}: {f.text}.")
-        for source in sources
-        for f in source.findings
-    ]
+    out = finding_alerts(f for source in sources for f in source.findings)
     for case in cases:
         texts = []
         for name, text, unit, relative, absolute in _CONDITIONS:

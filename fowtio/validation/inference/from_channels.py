@@ -26,11 +26,11 @@ from fowtio.validation.inference.conditions import (
     RecordedSea,
     RecordedWind,
 )
+from fowtio.validation.reference.records import default_discard
 from model.timeseries.measurement import median_frequency
 from model.timeseries.recognition import flat_band, is_smooth, sinusoid, wave_heading
 from model.turbine.aero.aerodynamics import Parked
 
-TRANSIENT = 600.0  # s after the start of a simulation, at most a quarter of it
 TELLING_CHANNELS = {
     **PLATFORM,
     **dict.fromkeys((WAVE, "TTDspFA", "TTDspSS"), "m"),
@@ -68,7 +68,7 @@ def channel_conditions(record: Record, model: Model, discard: float | None) -> C
         raise ModelError("it contains invalid numbers, as after a numerical instability")
     start, end = record.time[[0, -1]]
     if discard is None:
-        discard = max(round(min(TRANSIENT * model.time_scale, end / 4) - start), 0)
+        discard = default_discard(record, model.time_scale)
     is_settled = record.time >= start + discard
     if is_settled.sum() < MIN_SAMPLES:
         raise ModelError(
