@@ -111,13 +111,13 @@ def validate(
     ] = 10.0,
     jobs: Annotated[int, typer.Option(min=1, help="load cases that are compared in parallel")] = 1,
     quadratic_drag: Annotated[
-        bool,
+        bool | None,
         typer.Option(
             "--quadratic-drag/--no-quadratic-drag",
             "--quadratic/--no-quadratic",
-            help="also solve every record with quadratic drag instead of its linearisation",
+            help="also solve wave records with quadratic drag; default: only without RECORDS",
         ),
-    ] = True,
+    ] = None,
     figures: FIGURES = True,
     images: IMAGES = False,
     pdf: PDF = False,
@@ -140,6 +140,8 @@ def validate(
     from fowtio.validation.study import validate_records, validate_study
 
     folder = output_folder(out, f"{model.stem}_validation")
+    if quadratic_drag is None:
+        quadratic_drag = not records  # it enters the verdict only by a tolerance of a study
     if records:
         validation = validate_records(
             model,

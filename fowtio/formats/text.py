@@ -93,6 +93,12 @@ def read_lines(path: str | Path) -> list[str]:
     return lines
 
 
+def _plain(path: Path) -> Path:
+    """Return a path without "..", unless a linked folder gives that another meaning."""
+    plain = Path(os.path.normpath(path))
+    return plain if plain.exists() and path.exists() and plain.samefile(path) else path
+
+
 def find_paths(folder: str | Path, name: str) -> tuple[Path, ...]:
     """Files and folders that a name or pattern in an input file refers to.
 
@@ -116,12 +122,11 @@ def find_paths(folder: str | Path, name: str) -> tuple[Path, ...]:
         return ()
     whole = root / relative
     if whole.exists():
-        plain = Path(os.path.normpath(whole))  # where a folder is a link, ".." has another meaning
-        return (plain if plain.exists() and plain.samefile(whole) else whole,)
+        return (_plain(whole),)
     any_case = re.sub(r"[a-zA-Z]", lambda m: f"[{m[0].lower()}{m[0].upper()}]", relative)
     for pattern in (relative,) if "[" in relative else (relative, any_case):
         if paths := sorted(root.glob(pattern), key=_numeric_order):
-            return tuple(paths)
+            return tuple(map(_plain, paths))
     return ()
 
 

@@ -74,22 +74,25 @@ def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[LoadCase, 
     )
 
 
-def site_settings(settings: Settings, site: Site) -> tuple[Settings, tuple[Alert, ...]]:
+def site_settings(
+    settings: Settings, site: Site, *, gives_duration: bool
+) -> tuple[Settings, tuple[Alert, ...]]:
     """Return the settings for the load cases of a site, with an alert if the durations differ.
 
-    The site's state duration replaces the default `Duration`, but no other value.
+    The site's state duration replaces the default `Duration`, unless the study `gives_duration`.
     """
     duration = 3600 * site.state_duration
     if duration == settings.duration:
         return settings, ()
-    if settings.duration == Settings.duration:
+    if settings.duration == Settings.duration and not gives_duration:
         text = f"Extremes refer to the site's state duration of {duration:g} s, not to one hour."
         note = Alert(severity=INFO, code="site_duration", message=text)
         return replace(settings, duration=duration), (note,)
     text = f"Extremes refer to {settings.duration:g} s, but the site's states last {duration:g} s."
     remedy = "Remove Duration from the study, or give it the site's value."
     # Four times the duration raises the expected maximum of a Gaussian response by about 10 %.
-    severity = INFO if 1 / 4 < duration / settings.duration < 4 else WARNING
+    # A duration below the site's is never only a note, because its extremes are unsafe.
+    severity = INFO if 1 < settings.duration / duration < 4 else WARNING
     return settings, (Alert(severity=severity, code="site_duration", message=text, remedy=remedy),)
 
 

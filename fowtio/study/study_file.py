@@ -324,6 +324,8 @@ class Study:
         In ascending order of wind speed.
     cases : tuple of LoadCase
         Empty: the sea of the deck.
+    gives_duration : bool
+        Whether the file states `Duration`, which a site then does not replace.
     references, decays : tuple
         Time series that `validate` compares with.
     channels : tuple of ChannelName
@@ -370,6 +372,7 @@ class Study:
     cases: tuple[LoadCase, ...] = ()
     options: Options = field(default_factory=Options)
     settings: Settings = field(default_factory=Settings)
+    gives_duration: bool = False
     references: tuple[Reference, ...] = ()
     decays: tuple[DecayReference, ...] = ()
     channels: tuple[ChannelName, ...] = ()
@@ -601,6 +604,7 @@ def load(path: str | Path) -> Study:
         cases=cases,
         options=contents.make(Options, extras=contents.make(ExtraOutputs)),
         settings=contents.make(Settings),
+        gives_duration=(contents.lines.get("duration"), "duration") in contents.cells,
         references=references,
         decays=decays,
         channels=channels,

@@ -124,7 +124,7 @@ def brief_verdict(study: StudyValidation) -> Verdict:
     cases = study.cases()
     checks = [c for case in cases for c in case.checks if c.verdict != NOT_EVALUATED]
     count = Counter(check.verdict for check in checks)
-    parts = [f"{count[PASS]} of {len(checks)} checks are within their tolerances."]
+    parts = [f"Of {len(checks)} checks, {count[PASS]} are within their tolerances."]
     if not cases:
         parts = [headline(cases).reason]
     if count[INCONCLUSIVE]:

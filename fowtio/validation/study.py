@@ -119,7 +119,7 @@ def validate_records(
     *,
     discard: float | None = None,
     tolerance: float = Reference.tolerance,
-    quadratic_drag: bool = True,
+    quadratic_drag: bool = False,
     jobs: int = 1,
 ) -> StudyValidation:
     """Compare a deck or study with time series, each in its own conditions.

@@ -170,11 +170,18 @@ def test_winds_beyond_the_linearisations_are_estimated_with_a_warning(case):
 
 @pytest.mark.parametrize(
     ("given", "used", "severities"),
-    [(3600, 10800, ["info"]), (600, 600, ["warning"]), (10800, 10800, [])],
+    [
+        ("DEFAULT", 10800, ["info"]),
+        (3600, 3600, ["warning"]),
+        (600, 600, ["warning"]),
+        (10800, 10800, []),
+    ],
 )
-def test_the_duration_of_a_site_replaces_the_default_only(given, used, severities):
+def test_the_duration_of_a_site_replaces_the_default_only(given, used, severities, tmp_path):
+    (tmp_path / "a.fowt").write_text(f"--- FOWTIO STUDY FILE ---\nTitle\n{given} Duration\n")
+    study = fowtio.load(tmp_path / "a.fowt")
     site = replace(SITE, state_duration=3.0)
-    settings, alerts = site_settings(fowtio.Settings(duration=given), site)
+    settings, alerts = site_settings(study.settings, site, gives_duration=study.gives_duration)
     assert (settings.duration, [alert.severity for alert in alerts]) == (used, severities)
 
 

@@ -164,7 +164,7 @@ def test_quasi_static_lines_explain_the_tension_and_a_damaged_record_stops_nothi
 ):
     (storm_run / "crashed.outb").write_bytes((storm_run / "moordyn.outb").read_bytes()[:300])
     shutil.copy(oc4_folder / "reference/decay_heave.outb", storm_run)
-    options = "--json", "--jobs", "2", "--no-quadratic-drag", "-o", tmp_path / "out"
+    options = "--json", "--jobs", "2", "-o", tmp_path / "out"
     result = cli("validate", oc4_folder / "input/oc4.fst", storm_run, *options)
     data = json.loads(result.out)
     (storm,), (damaged,) = data["references"], data["not_compared"]
@@ -196,7 +196,9 @@ def test_a_simulation_that_diverges(seeds, kind, code, oc4_folder, tmp_path, mon
         return simulate(result, given)
 
     monkeypatch.setattr(responses, "simulate_channels", diverging_in_the_first)
-    validation = fowtio.validate_records(oc4_folder / "input/oc4.fst", tmp_path, tmp_path / "out")
+    validation = fowtio.validate_records(
+        oc4_folder / "input/oc4.fst", tmp_path, tmp_path / "out", quadratic_drag=True
+    )
     (comparison,) = validation.comparisons
     assert (comparison.kind, comparison.files) == (kind, (str(tmp_path / f"s{seeds}.outb"),))
     assert code in [alert.code for alert in validation.alerts]
@@ -212,7 +214,7 @@ def test_errors_pass_between_processes():
 def test_white_noise_has_the_rao_errors_of_the_bundled_study(oc4_folder, oc4_validation, tmp_path):
     """One percentage point allows for another transient, and for a turbine without .lin files."""
     deck, records = oc4_folder / "input/oc4.fst", oc4_folder / "reference/wn7_s*.outb"
-    (inferred,) = fowtio.validate_records(deck, records, tmp_path, quadratic_drag=False).comparisons
+    (inferred,) = fowtio.validate_records(deck, records, tmp_path).comparisons
     errors = [{c.name: c.rao_error for c in v.channels} for v in (inferred, oc4_validation)]
     assert errors[0] == pytest.approx(errors[1], abs=0.01)
 

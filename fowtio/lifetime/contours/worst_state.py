@@ -91,7 +91,7 @@ def find_worst_state(
     beta, rows = site_reliability_index(site, return_period), np.arange(len(speeds))
     centre, half = np.zeros(len(speeds)), np.full(len(speeds), np.pi)
     worst, value = np.zeros((len(speeds), 3)), np.zeros(len(speeds))
-    settings, on_duration = site_settings(study.settings, site)
+    settings, on_duration = site_settings(study.settings, site, gives_duration=study.gives_duration)
     assembly = assemble_model(build(study), (), settings)
     for refinement in range(1 + refinements):
         steps = np.linspace(-1, 1, around, endpoint=refinement > 0)

@@ -253,7 +253,8 @@ def _analyse(
     model, settings = sampler.model, sampler.settings
     alerts = cases.alerts if isinstance(cases, LoadCases) else ()
     if cases is None and site is not None:
-        settings, alerts = site_settings(settings, site)
+        is_given = model.source is not None and model.source.study.gives_duration
+        settings, alerts = site_settings(settings, site, gives_duration=is_given)
         cases = site_load_cases(site, return_period)
     if not cases or not any(case.hours or case.safety for case in cases):
         where = f"{model.source.study.path}: " if model.source else ""

@@ -155,8 +155,8 @@ class Contents:
     lines : dict
         Line numbers of the keys that the file gives.
     cells : set of (int, str)
-        Line and column key of the table cells that are not blank. They tell a given value from a
-        default that equals it.
+        Line and key of the values and table cells that are not blank. They tell a given value from
+        a default that equals it.
     unsound : set of str
         Keys of the values and tables with a problem.
     blank : tuple of str
@@ -441,6 +441,8 @@ def _take(form: Form, contents: Contents, given: Mapping[str, tuple[int | None, 
             contents.values[item.key] = tuple(_rows(item, contents, line, written))
         else:
             contents.values[item.key] = _value(item, contents, item.key, line, written)
+            if line and not _is_blank(item, contents, written):
+                contents.cells.add((line, item.key))
 
 
 def _is_blank(item: Value, contents: Contents, written: Any) -> bool:

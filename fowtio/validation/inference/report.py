@@ -61,6 +61,8 @@ def _rotor(case: InferredCase) -> str:
 
 def origins_table(cases: Sequence[InferredCase]) -> Table | None:
     """Return what was read, inferred and assumed for each load case; None without any."""
+    if not cases:
+        return None
     files = [record.file for case in cases for record in case.records]
     labels = dict(zip(files, unique_labels(files), strict=True))
     rows = [
@@ -73,7 +75,7 @@ def origins_table(cases: Sequence[InferredCase]) -> Table | None:
         }
         for case in cases
     ]
-    return table_of_records("origins", "Origins of the conditions", rows) if rows else None
+    return table_of_records("origins", "Origins of the conditions", rows)
 
 
 def _from(case: InferredCase, wanted: str) -> str:
