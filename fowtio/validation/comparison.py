@@ -41,7 +41,12 @@ from fowtio.validation.reference.records import LIMIT, Records, reference_record
 from fowtio.validation.reference.rotor_wind import recorded_winds
 from fowtio.validation.reference.solver_raos import is_solver_file, solver_columns
 from fowtio.validation.reference.wind_field import SAME, start_in_field
-from fowtio.validation.regular import model_raos, regular_figures, regular_frequency
+from fowtio.validation.regular import (
+    model_raos,
+    regular_figures,
+    regular_frequency,
+    without_slow_transient,
+)
 from fowtio.validation.replay.record_checks import HINT, check_constant, check_records
 from fowtio.validation.replay.responses import (
     Replay,
@@ -214,8 +219,9 @@ def _compare_statistics(
 def _compare_regular(
     prediction: LoadCaseResult, reference: Reference, records: Records, omega: float
 ) -> RegularValidation:
-    errors = _prediction_errors(prediction, records)
-    recorded, of_wave = regular_figures(prediction, records, omega)
+    steady = without_slow_transient(records, omega)
+    errors = _prediction_errors(prediction, steady)
+    recorded, of_wave = regular_figures(prediction, steady, omega)
     sampling = sampling_figures(prediction, records)
     figures = {"prediction": errors, "mean_interval": sampling["mean_interval"], **of_wave}
     return RegularValidation(

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from itertools import compress
 
 import numpy as np
 
@@ -65,7 +66,7 @@ def with_assumptions(comparison: Validation, assumed: Iterable[str]) -> Validati
     """Add to each difference those assumed conditions, given by name, that can cause it."""
     omissions = [_ASSUMED[name] for name in assumed if name in _ASSUMED]
     explained = (
-        replace(d, omissions=(*_causes(omissions, d.check.channel, d.ranges), *d.omissions))
+        replace(d, omissions=(*d.omissions, *_causes(omissions, d.check.channel, d.ranges)))
         for d in comparison.differences
     )
     return replace(comparison, differences=tuple(explained))
@@ -87,6 +88,10 @@ def differences(
     `alerts` are the errors and warnings of the load case.
     """
     omissions = list(_omissions(prediction))
+    if any(c.name == "TTDspFA" and np.isinf(c.prediction.std_error) for c in comparison.constant):
+        omissions.append(
+            _Omission("The tower of the reference appears to be rigid (DOFs).", _TOWER)
+        )
     explained = []
     for channel in (*comparison.channels, *comparison.constant):
         exceeded = [check for check in channel.checks if _exceeds(check)]
@@ -139,21 +144,22 @@ def _evidence(
     comparison: Validation, prediction: LoadCaseResult, channel: ChannelComparison, check: Check
 ) -> tuple[tuple[float, float] | None, set[str], str]:
     """Return the band [Hz] of a difference, the frequency ranges that it touches, and a text."""
+    if np.isinf(channel.prediction.std_error):
+        return None, set(), "The channel is constant in the reference."
     if check.quantity == "mean":
         return None, {MEAN}, "The difference is static."
-    if channel in comparison.constant:
-        return None, set(), "The channel is constant in the reference."
     if not isinstance(comparison, SpectralValidation):
         if check.stage == RAO:
             return None, {WAVE}, "The difference lies at the wave frequencies."
         return None, {SLOW, WAVE, FAST}, "The frequencies of the difference are not known."
 
     hertz = comparison.estimate.frequency
-    first, last = narrowest_band(_excess(comparison, prediction, channel, check))
+    excess = np.maximum(_excess(comparison, prediction, channel, check), 0.0)
+    first, last = narrowest_band(excess)
     low, high = max(hertz[first] - hertz[1] / 2, 0.0), hertz[last] + hertz[1] / 2
-    longest, shortest = _wave_band(comparison)
-    touches = {SLOW: low < longest, WAVE: low < shortest and high > longest, FAST: high > shortest}
-    ranges = [name for name, is_touched in touches.items() if is_touched]
+    of_frequency = np.digitize(hertz[first : last + 1], _wave_band(comparison))
+    shares = np.bincount(of_frequency, excess[first : last + 1], minlength=3)
+    ranges = list(compress((SLOW, WAVE, FAST), shares >= shares.sum() / 4))
     text = f"Most of the difference lies between {low:.2g} and {high:.2g} Hz"
     if comparison.estimate.input_spectrum.any() and len(ranges) < 3:
         text += f", {' and '.join(ranges)} the wave frequencies"
@@ -230,6 +236,8 @@ def _omissions(prediction: LoadCaseResult) -> Iterator[_Omission]:
         text = "The lines are quasi-static, without inertia and drag (LineDynamics)."
         yield _Omission(text, _TENSIONS, (SLOW, WAVE, FAST))
         yield _Omission(text, "PtfmSurge|PtfmSway|PtfmYaw", (SLOW,))
+        text = "Programs differ in the seabed friction, which relieves the anchors."
+        yield _Omission(text, r"T_a\[\d+\]", (MEAN,))
     elif model.mooring is not None:
         text = "The dynamics of the lines are linearised about a fixed touchdown point."
         yield _Omission(text, _TENSIONS, (WAVE, FAST))

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import numpy as np
+from scipy.signal import butter, sosfiltfilt
 
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.validation.reference.records import Records
 from model.interpolation import interpolate
 from model.timeseries.recognition import harmonic_amplitudes, sinusoid
 
+_SLOW = 0.05  # Hz, above the natural frequencies of surge and pitch, and below 1P
 _HARMONICS = 5  # of the wave frequency, which belong to the steady response
 
 
@@ -19,6 +23,23 @@ def regular_frequency(prediction: LoadCaseResult, records: Records) -> float | N
         return None
     wave = sinusoid(records.cut_waves[0], records.step)
     return None if wave is None else 2 * np.pi / wave[1]
+
+
+def without_slow_transient(records: Records, omega: float) -> Records:
+    """Remove the free motion of the floater, which outlasts most runs in a wave [rad/s]."""
+    low_pass = butter(6, _SLOW / records.time_scale, fs=1 / records.step, output="sos")
+    harmonics, steady = _harmonics(omega, records.step), []
+    for whole, channels in zip(records.channels, records.cut_channels, strict=True):
+        phasors = np.exp(1j * np.outer(records.step * np.arange(len(channels)), harmonics))
+        periodic = (phasors @ harmonic_amplitudes(channels, records.step, harmonics)).real
+        slow = sosfiltfilt(low_pass, channels - periodic, axis=0, padlen=len(channels) - 1)
+        steady.append(np.vstack([whole[: records.start], channels - slow + slow.mean(axis=0)]))
+    return replace(records, channels=steady)
+
+
+def _harmonics(omega: float, step: float) -> np.ndarray:
+    multiples = omega * np.arange(1, _HARMONICS + 1)
+    return multiples[multiples < np.pi / step]
 
 
 def model_raos(prediction: LoadCaseResult, names: tuple[str, ...]) -> np.ndarray:
@@ -35,8 +56,7 @@ def regular_figures(
     A regular wave has no sampling error. What does not repeat with it remains from the start of the
     record, and is the uncertainty of σ and DEL.
     """
-    harmonics = omega * np.arange(1, _HARMONICS + 1)
-    harmonics = harmonics[harmonics < np.pi / records.step]
+    harmonics = _harmonics(omega, records.step)
     raos, steady_shares = [], []
     for waves, channels in zip(records.cut_waves, records.cut_channels, strict=True):
         wave = np.abs(harmonic_amplitudes(waves, records.step, harmonics[:1]))

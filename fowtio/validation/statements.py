@@ -131,7 +131,7 @@ def brief_verdict(study: StudyValidation) -> Verdict:
         parts.append(f"The records leave {counted(count[INCONCLUSIVE], 'check')} undecided.")
     if failed := Counter(check.channel for check in checks if check.verdict == FAIL):
         channels = first_few(name for name, _ in failed.most_common())
-        parts.append(f"{count[FAIL]} {'fail' if count[FAIL] > 1 else 'fails'}, in {channels}.")
+        parts.append(f"The model fails {counted(count[FAIL], 'check')}, of {channels}.")
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors in {first_few(wrong)}.")
     if left_out := sum(len(records.files) for records in study.not_compared):
@@ -177,7 +177,7 @@ def _limits_of(comparison: Validation) -> Iterator[str]:
     if comparison.reference.gives_spectrum:
         yield "the wave spectrum of the load case was estimated from the reference"
     if comparison.kind == REGULAR:
-        yield "the RAO is that of the first harmonic, and there is no replay"
+        yield "the RAO is that of the first harmonic, and σ and DEL omit slow free motions"
     if comparison.kind == MEAN:
         yield "the records have no waves or turbulence, so only the static equilibrium is compared"
     if comparison.kind == SPECTRA:

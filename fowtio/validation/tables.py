@@ -256,7 +256,7 @@ def differences(comparisons: Sequence[Validation], verdict: str) -> Table | None
 def staged_error(check: Check) -> str:
     """Return the error of a check with its quantity and stage."""
     if not np.isfinite(check.error):
-        return check.label
+        return f"{check.label} of the reference is zero"
     stage = "" if check.stage == RAO else f", {check.stage}"
     return f"{error_text(check, 0)} % ({check.label}{stage})"
 

@@ -238,6 +238,8 @@ def test_a_regular_wave_gives_one_point_of_the_raos(oc4_folder, tmp_path):
     assert (sea.height, sea.period, sea.heading) == pytest.approx(expected, rel=0.01)
     errors = {c.name: c.rao_error for c in validation.comparisons[0].channels}
     assert max(errors[name] for name in ("PtfmSurge", "PtfmSway", "PtfmPitch", "TwrBsMyt")) < 0.05
+    # The transient of surge is four times as large as its response to the wave.
+    assert abs(validation.comparisons[0].channels[0].std_error) < 0.05
 
 
 @pytest.mark.parametrize(
