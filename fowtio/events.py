@@ -18,8 +18,10 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.wind import shear_exponent
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.openfast.wind_files import UniformWindTable, read_uniform_wind
+from model.conventions import PLATFORM_DOFS
 from model.environment.sea import SeaState
 from model.environment.wind import GUST_DURATION, gust_magnitude, operating_gust
+from model.mooring.system import mooring_forces
 
 EVENT_STEP = 0.05  # s; it misses a peak of the first tower mode by 0.3 %
 SETTLING = 200.0  # s before an event, in which the response to the waves builds up
@@ -56,6 +58,23 @@ class Release:
     def offsets(self) -> dict[str, float]:
         """The offsets other than zero, by degree of freedom."""
         return {dof: offset for dof, offset in asdict(self).items() if offset}
+
+    def with_set_down(self, point: OperatingPoint) -> dict[str, float]:
+        """Return the offsets, with the heave to which the moorings pull the displaced platform.
+
+        At its original draught, a tension-leg platform would stretch its tendons and then ring.
+        """
+        system, mean = point.system, point.mean
+        if system.mooring is None or mean.mooring is None or not _is_free("heave", point):
+            return self.offsets
+        displaced = mean.mooring.offset + np.array([self.surge, self.sway, 0, 0, 0, self.yaw])
+        try:
+            pull = mooring_forces(system.mooring, displaced).force - mean.mooring.force
+        except ValueError as error:
+            raise ModelError(f"the moorings do not allow this release: {error}") from None
+        row = system.dofs.index("heave")
+        set_down = -pull[PLATFORM_DOFS.index("heave")] / mean.stiffness[row, row]
+        return self.offsets | {"heave": self.heave - set_down}
 
 
 @dataclass(frozen=True)
@@ -184,13 +203,17 @@ def require_possible(event: Event, point: OperatingPoint) -> None:
     """Raise ModelError unless the model has the motions or the controller that an event needs."""
     if isinstance(event, Release):
         for dof in event.offsets:
-            if dof not in point.system.dofs or dof in point.system.constrained:
+            if not _is_free(dof, point):
                 raise ModelError(f"{dof} cannot be released; add it to the DOFs of the study")
     elif point.controlled is None:
         raise ModelError(
             "this event needs a turbine with its controller; name one in ServoDyn's file or as the"
             " ControllerFile of the study"
         )
+
+
+def _is_free(dof: str, point: OperatingPoint) -> bool:
+    return dof in point.system.dofs and dof not in point.system.constrained
 
 
 def event_duration(event: Event, model: Model, case: LoadCase, point: OperatingPoint) -> float:

@@ -36,7 +36,12 @@ def named_event(
 
     named: list[Event] = []
     if release:
-        named.append(events.Release(**dict(map(_offset, release))))
+        offsets = dict(map(_offset, release))
+        if len(offsets) < len(release):
+            raise typer.BadParameter(
+                f"found {', '.join(release)}; give each motion only once", param_hint="--release"
+            )
+        named.append(events.Release(**offsets))
     if gust is not None:
         named.append(events.OperatingGust(number(gust) if is_number(gust) else gust.upper()))
     if wind_step is not None:

@@ -320,7 +320,7 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
     if isinstance(run.event, Release):
         decimals = 5  # a tension-leg platform is released by millimetres
         values |= {name: f"{mean.get(name, 0.0):.5f}" for name in ("TTDspFA", "TTDspSS")}
-        for dof, offset in run.event.offsets.items():
+        for dof, offset in run.event.with_set_down(point).items():
             mean[MOTION_CHANNELS[dof][0]] += offset
     for name in MOTIONS:
         value = mean.get(name, 0.0)

@@ -1,7 +1,8 @@
 """The response to an event.
 
 After a release or a gust the turbine returns to its operating point, which suits the harmonic
-balance. The other events end elsewhere, so the runtime of the FMU steps through them.
+balance. The other events end elsewhere, as does a gust at an unstable operating point, so the
+runtime of the FMU steps through them.
 """
 
 from __future__ import annotations
@@ -28,9 +29,7 @@ from fowtio.events import (
     OperatingGust,
     Release,
     Shutdown,
-    UniformWind,
     WindEvent,
-    WindStep,
     event_case,
     event_duration,
     require_possible,
@@ -78,7 +77,7 @@ def simulate_event(
     case = event_case(model, case, event)
     result = analysed_case(model, case)
     require_possible(event, result.point)
-    alerts = _model_alerts(result, event)
+    alerts = _model_alerts(result)
     require_plausible(alerts)
     if duration is None:
         duration = event_duration(event, model, case, result.point)
@@ -91,7 +90,8 @@ def simulate_event(
         )
     time = step * np.arange(round(duration / step) + 1)
     log.info(f"simulating {duration:.0f} s of {case.name}")
-    if isinstance(event, Release | OperatingGust):
+    is_stable = all(alert.code != "unstable" for alert in alerts)
+    if isinstance(event, Release) or (isinstance(event, OperatingGust) and is_stable):
         channels = _by_harmonic_balance(result, event, time, seed)
     else:
         channels, fmu_alerts = _by_fmu(result, event, time, seed)
@@ -104,15 +104,13 @@ def simulate_event(
     return EventResponse(series, case, tuple(alerts))
 
 
-def _model_alerts(result: LoadCaseResult, event: Event) -> list[Alert]:
+def _model_alerts(result: LoadCaseResult) -> list[Alert]:
     """Return the alerts of the load case.
 
-    Many floaters are unstable in a steady wind just above rated. An event that starts from rest
-    has a response nevertheless. A gust in waves needs a stationary one to start from.
+    Many floaters are unstable in a steady wind just above rated. An event has a response
+    nevertheless, because it is short and the nonlinear forces limit the motion.
     """
     alerts = concerning(all_alerts(result.model, [result]), [result.case.name])
-    if isinstance(event, OperatingGust) and has_waves(result.case):
-        return list(alerts)
     return [replace(a, severity=WARNING) if a.code == "unstable" else a for a in alerts]
 
 
@@ -122,7 +120,8 @@ def _by_harmonic_balance(
     step = EVENT_STEP * result.model.time_scale  # a coarse output must not blunt the event
     if isinstance(event, Release):
         solved_time = np.arange(0.0, time[-1] + PULL_DURATION * result.model.time_scale, step)
-        given = Realisation(count=len(solved_time), step=step, seed=seed, release=event.offsets)
+        offsets = event.with_set_down(result.point)
+        given = Realisation(count=len(solved_time), step=step, seed=seed, release=offsets)
     else:
         solved_time = np.arange(0.0, time[-1] + _RECOVERY, step)
         wind = event.table(result.model, result.case)
@@ -153,7 +152,7 @@ def _in_trial_sea(result: LoadCaseResult) -> LoadCaseResult:
 
 
 def _by_fmu(
-    result: LoadCaseResult, event: WindStep | UniformWind | Shutdown, time: np.ndarray, seed: int
+    result: LoadCaseResult, event: WindEvent | Shutdown, time: np.ndarray, seed: int
 ) -> tuple[Channels, list[Alert]]:
     need_fmpy()
     steps_before = round(SETTLING / _FMU_STEP)

@@ -35,6 +35,7 @@ _MIXING = 0.5  # share of the remaining correction that is applied
 PULL_DURATION = 120.0  # s at full scale, at the end of a period that has an `InitialPosition`
 _PULL_RISE = PULL_DURATION / 12  # s; before that duration, the pull is below 0.02 % of its peak
 _TRIAL_DAMPING = 0.05  # of critical; about that of drag in a decay test
+_TRIAL_DECAYS = 8.0  # time constants of that damping in one period, at most
 
 
 @dataclass(frozen=True, eq=False)
@@ -158,7 +159,10 @@ class _TrialDamping(NonlinearForce):
         assert terms.mass is not None
         assert terms.stiffness is not None
         critical = 2 * np.sqrt(np.abs(np.diag(terms.mass) * np.diag(terms.stiffness)))
-        self.damping = np.diag(np.where(start.rows.any(axis=0), _TRIAL_DAMPING * critical, 0.0))
+        # Cancelling it takes about one iteration for each time constant in the period.
+        limit = 2 * np.diag(terms.mass) * _TRIAL_DECAYS / record.period
+        damping = np.minimum(_TRIAL_DAMPING * critical, limit)
+        self.damping = np.diag(np.where(start.rows.any(axis=0), damping, 0.0))
         self.linear_part = LinearTerms(damping=self.damping[None])
         self.record = record
 
