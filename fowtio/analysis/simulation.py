@@ -145,12 +145,16 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
 
 
 def _initial_position(result: LoadCaseResult, offsets: Mapping[str, float]) -> InitialPosition:
-    """Return the start of all free platform motions, at ElastoDyn's reference point."""
+    """Return the start of all free platform motions, at ElastoDyn's reference point.
+
+    As in OpenFAST, a flexible tower starts with the deflection that it has in the equilibrium.
+    """
     system, outputs = result.point.system, result.point.outputs
     free = [dof for dof in PLATFORM_DOFS if dof in system.dofs and dof not in system.constrained]
-    rows = [outputs.names.index(MOTION_CHANNELS[dof][0]) for dof in free]
-    values = np.array([offsets.get(dof, 0.0) for dof in free])
-    return InitialPosition(outputs.position[rows], values)
+    rows = dict(zip(outputs.names, outputs.position, strict=True))
+    start = {MOTION_CHANNELS[dof][0]: offsets.get(dof, 0.0) for dof in free}
+    start |= {name: 0.0 for name in ("TTDspFA", "TTDspSS") if name in rows and rows[name].any()}
+    return InitialPosition(np.array([rows[name] for name in start]), np.array([*start.values()]))
 
 
 def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:

@@ -20,6 +20,7 @@ from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import Realisation, simulate_channels
+from fowtio.analysis.turbine.selection import is_aeroelastic
 from fowtio.errors import ModelError
 from fowtio.events import (
     EVENT_STEP,
@@ -29,6 +30,7 @@ from fowtio.events import (
     OperatingGust,
     Release,
     Shutdown,
+    UniformWind,
     WindEvent,
     event_case,
     event_duration,
@@ -52,6 +54,7 @@ _TRIAL_HEIGHT, _TRIAL_PERIOD = 6.0, 14.0  # m, s; this sea moves lines about as 
 _FMU_STEP = 0.025  # s, that of its controller
 _POINT_SPACING = 3.0  # m/s, at most, between the operating points of the FMU
 _IN_RANGE = "in_range"
+_REMEDY = "Check the response with fowtio openfast, which takes the same event."
 
 Channels = dict[str, np.ndarray]
 
@@ -75,6 +78,8 @@ def simulate_event(
 ) -> EventResponse:
     """Return the response to an event; see `fowtio.simulate` for the arguments and errors."""
     case = event_case(model, case, event)
+    if isinstance(event, UniformWind):
+        model = _in_uniform_wind(model, case, event)
     result = analysed_case(model, case)
     require_possible(event, result.point)
     alerts = _model_alerts(result)
@@ -98,10 +103,25 @@ def simulate_event(
         alerts += fmu_alerts
     if isinstance(event, WindEvent):
         wind = event.table(model, case)
-        channels = {HUB_WIND: np.interp(time, wind.time, wind.hub_speed), **channels}
+        horizontal = wind.hub_speed * np.cos(model.upflow)
+        channels = {HUB_WIND: np.interp(time, wind.time, horizontal), **channels}
     description = f"simulated {event.name} in load case {case.name}, seed {seed}"
     series = in_openfast_units(result, time, channels, description)
     return EventResponse(series, case, tuple(alerts))
+
+
+def _in_uniform_wind(model: Model, case: LoadCase, event: UniformWind) -> Model:
+    """Return the model with the upflow of a wind file; raise ModelError for what it lacks."""
+    wind = event.table(model, case)
+    lacking, upflow = wind.other_changes, float(wind.inclination[0])
+    if upflow and not is_aeroelastic(model, case.operation):
+        lacking.append("upflow, which needs blade data")
+    if lacking:
+        raise ModelError(
+            f"{event.path}: the model cannot follow {', '.join(lacking)}; run this wind with"
+            " fowtio openfast"
+        )
+    return replace(model, upflow=model.upflow + upflow) if upflow else model
 
 
 def _model_alerts(result: LoadCaseResult) -> list[Alert]:
@@ -170,19 +190,13 @@ def _by_fmu(
         channels, alerts = _run_fmu(result, seed, steady, commands)
     else:
         wind = event.table(result.model, result.case)
-        if wind.other_changes:
-            raise ModelError(
-                f"the wind file has {', '.join(wind.other_changes)}, but the model follows only"
-                " its speed; run it with fowtio openfast"
-            )
         channels, alerts = _run_fmu(
             result, seed, np.interp(fmu_time, wind.time, wind.hub_speed), {}
         )
     outside = fmu_time[(channels.pop(_IN_RANGE) < 0.5) & (fmu_time >= 0)]
     if len(outside):
         text = f"The response leaves the valid range of the model after {outside[0]:.1f} s."
-        remedy = "Check the later response with fowtio openfast, which takes the same event."
-        alerts.append(Alert(severity=WARNING, code="event_range", message=text, remedy=remedy))
+        alerts.append(Alert(severity=WARNING, code="event_range", message=text, remedy=_REMEDY))
     return {name: np.interp(time, fmu_time, values) for name, values in channels.items()}, alerts
 
 
@@ -200,12 +214,17 @@ def _run_fmu(
 ) -> tuple[Channels, list[Alert]]:
     """Export and run an FMU in a wind (t,); any commands (t,) replace its controller."""
     variables = {name: output_name(name)[0] for name in (*result.point.outputs.names, _IN_RANGE)}
-    variables = {WAVE: "Sea.Elevation", **variables}
+    groups = ["wind", "rotor"] if commands else ["wind"]
+    parameters = {}
+    if has_waves(result.case):
+        groups.append("sea")
+        variables[WAVE] = "Sea.Elevation"
+        parameters["Sea.Seed"] = seed
     with TemporaryDirectory() as folder:
         exported = export_fmu(
             assemble_model(result.model, [result.case], result.settings),
             Path(folder, "event.fmu"),
-            inputs=("sea", "wind", "rotor") if commands else ("sea", "wind"),
+            inputs=groups,
             controller="none" if commands else "deck",
             wind_speeds=_operating_speeds(wind),
             model_exchange=False,
@@ -213,6 +232,7 @@ def _run_fmu(
         )
         with Runner(exported.files["2.0"]) as runner:
             inputs, outputs = {"Wind.Speed": wind, **commands}, list(variables.values())
-            values = runner.run(len(wind) - 1, _FMU_STEP, inputs, outputs, {"Sea.Seed": seed})
-    alerts = [alert for alert in exported.alerts if alert.code.startswith("fmu_")]
-    return dict(zip(variables, values.T, strict=True)), alerts
+            values = runner.run(len(wind) - 1, _FMU_STEP, inputs, outputs, parameters)
+    # Their own remedies name options of the export, which an event does not have.
+    alerts = [replace(a, remedy=_REMEDY) for a in exported.alerts if a.code.startswith("fmu_")]
+    return {WAVE: np.zeros(len(wind))} | dict(zip(variables, values.T, strict=True)), alerts

@@ -15,6 +15,7 @@ from fowtio.formats.openfast.input import plain_numbers
 from fowtio.formats.openfast.turbsim import WindField, read_turbsim
 from fowtio.formats.text import find_file, is_number, number, read_bytes, read_lines
 
+_SAME_INCLINATION = 1e-3  # rad; IECWind rounds the wind speeds to 1 mm/s
 _BLADED_HEADER = struct.Struct("<2hi24x3fif20x2i24x")
 _NUMBER = r"([-+]?[\d.]+(?:e[-+]?\d+)?)"
 _SWEPT = 0.99  # of the radius; cone and tilt draw the blade tips inwards
@@ -66,15 +67,21 @@ class UniformWindTable(NamedTuple):
 
     @property
     def hub_speed(self) -> np.ndarray:
-        """The wind speed (t,) of a hub at the reference height [m/s]."""
-        return self.speed + self.gust
+        """The wind speed (t,) of a hub at the reference height [m/s]; negative if it reverses."""
+        horizontal = self.speed + self.gust
+        return np.sign(horizontal) * np.hypot(horizontal, self.vertical_speed)
+
+    @property
+    def inclination(self) -> np.ndarray:
+        """The angle (t,) of that wind above the horizontal [rad]."""
+        return np.arctan2(self.vertical_speed, self.speed + self.gust) + np.radians(self.upflow)
 
     @property
     def other_changes(self) -> list[str]:
-        """What the table has beside a varying speed with a constant power law."""
+        """What the table has beside a varying speed with a constant power law and inclination."""
         present = {
             "a wind direction": self.direction.any(),
-            "upflow": self.vertical_speed.any() or self.upflow.any(),
+            "a varying upflow": np.ptp(self.inclination) > _SAME_INCLINATION,
             "linear shear": self.horizontal_shear.any() or self.vertical_shear.any(),
             "a varying shear exponent": np.ptp(self.exponent) > 0,
         }
