@@ -1,8 +1,7 @@
 """The response to an event.
 
 After a release or a gust the turbine returns to its operating point, which suits the harmonic
-balance. The other events end elsewhere, as does a gust at an unstable operating point, so the
-runtime of the FMU steps through them.
+balance. The other events end elsewhere, so the runtime of the FMU steps through them.
 """
 
 from __future__ import annotations
@@ -95,8 +94,9 @@ def simulate_event(
         )
     time = step * np.arange(round(duration / step) + 1)
     log.info(f"simulating {duration:.0f} s of {case.name}")
-    is_stable = all(alert.code != "unstable" for alert in alerts)
-    if isinstance(event, Release) or (isinstance(event, OperatingGust) and is_stable):
+    # In waves, an unstable floater has no periodic response from which a gust could start.
+    is_periodic = not has_waves(case) or all(alert.code != "unstable" for alert in alerts)
+    if isinstance(event, Release) or (isinstance(event, OperatingGust) and is_periodic):
         channels = _by_harmonic_balance(result, event, time, seed)
     else:
         channels, fmu_alerts = _by_fmu(result, event, time, seed)

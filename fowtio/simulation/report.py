@@ -28,6 +28,7 @@ from model.loads.channels import MOTION_CHANNELS
 from model.timeseries.decay import free_decay
 
 _FEWEST_PERIODS = 4  # fewer hardly separate linear from quadratic damping
+_DECIMALS = 8  # of curves; the axis of a constant channel would magnify its rounding noise
 _OF_FLOATER = ("PtfmSurge", "PtfmPitch", "TwrBsMyt", "NcIMUTAxs")
 _OF_ROTOR = (HUB_WIND, "RotSpeed", "BldPitch1", "RtAeroFxh")
 
@@ -81,7 +82,7 @@ def time_panel(title: str, curves: Sequence[Curve]) -> Panel:
 
 def _channel_panel(series: TimeSeries, name: str) -> Panel:
     quantity = "Wind speed" if name == HUB_WIND else panel_label(name)
-    curve = Curve(x=series.time, y=series.channel(name))
+    curve = Curve(x=series.time, y=series.channel(name).round(_DECIMALS))
     return time_panel(f"{quantity} [{series.unit(name)}]", [curve])
 
 
