@@ -34,7 +34,10 @@ _LARGEST_ANGLE = 0.5  # rad; larger angles and rates per second were probably me
 
 @dataclass(frozen=True, kw_only=True)
 class Release:
-    """A free decay: the platform starts at rest, at these offsets from its equilibrium [m, rad]."""
+    """A free decay: the platform starts at rest, at these offsets from its equilibrium [m, rad].
+
+    Heave counts from the set-down that the moorings cause at the horizontal offsets.
+    """
 
     name: ClassVar[str] = "release"
     surge: float = 0.0

@@ -9,7 +9,7 @@ import fowtio
 from fowtio.events import OperatingGust, Release, Shutdown, UniformWind, WindStep
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.wind_files import read_uniform_wind
-from model.environment.wind import gust_magnitude
+from model.environment.wind import gust_magnitude, operating_gust
 from model.timeseries.decay import free_decay
 from validation.scripts import events
 
@@ -24,6 +24,16 @@ def operating():
     return fowtio.build(OPERATING)
 
 
+def assert_follows_record(series, name, channels=None):
+    """Compare ranges and first values with a record that event_validation.md lists."""
+    record = fowtio.read_timeseries(events.FOLDER / f"{name}.outb")
+    for channel in channels or record.names:
+        simulated = np.interp(record.time, series.time, series.channel(channel))
+        expected = record.channel(channel)
+        assert np.ptp(simulated) == pytest.approx(np.ptp(expected), rel=REQUIRED), channel
+        assert simulated[0] == pytest.approx(expected[0], abs=REQUIRED * np.ptp(expected)), channel
+
+
 def test_gust_magnitude_is_the_smaller_of_the_two_in_the_standard():
     sigma = 0.14 * (0.75 * 13.4 + 5.6)
     assert gust_magnitude("B", "I", 13.4, 90.0, 126.0) == pytest.approx(3.3 * sigma / 1.3)
@@ -36,6 +46,38 @@ def test_gust_magnitude_is_the_smaller_of_the_two_in_the_standard():
 def test_five_amplitudes_of_a_decay(floater, dof):
     series, record = (s.channel(f"Ptfm{dof.title()}") for s in events.decay(floater, dof))
     assert events.amplitudes(series) == pytest.approx(events.amplitudes(record), rel=REQUIRED)
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(
+    ("floater", "dof", "offset", "tolerance"),
+    [
+        ("oc4", "roll", np.radians(8.0), REQUIRED),
+        ("spar", "roll", np.radians(-8.0), REQUIRED),
+        ("spar", "yaw", np.radians(6.0), REQUIRED),
+        ("spar", "surge", 5.0, 0.005),  # OpenFAST has converged, and our iteration leaves 0.3 %
+    ],
+)
+def test_five_amplitudes_of_further_decays(floater, dof, offset, tolerance):
+    record = fowtio.read_timeseries(events.FOLDER / f"{floater}_{dof}.outb")
+    series = fowtio.simulate(fowtio.build(events.PARKED[floater]), event=Release(**{dof: offset}))
+    simulated, expected = (events.amplitudes(s.channel(record.names[0])) for s in (series, record))
+    assert simulated == pytest.approx(expected, rel=tolerance)
+
+
+@pytest.mark.extended
+def test_a_tension_leg_platform_is_released_from_its_set_down():
+    model = fowtio.build(events.VALIDATION / "mit_tlp/input/tlp.fst")
+    series = fowtio.simulate(model, event=Release(surge=5.0))
+    assert_follows_record(series, "tlp_surge")
+    # Tendons of 152.1 m swing on a circle. The waterplane has 3 % of their stiffness in heave.
+    assert np.ptp(series.channel("PtfmHeave")) == pytest.approx(5.0**2 / (2 * 152.1), rel=0.05)
+
+
+@pytest.mark.extended
+def test_the_tower_rings_after_a_release():
+    model = fowtio.build(events.VALIDATION / "iti_barge/input/iti.fst")
+    assert_follows_record(fowtio.simulate(model, event=Release(pitch=0.07)), "barge_pitch")
 
 
 @pytest.mark.extended
@@ -60,11 +102,8 @@ def test_a_large_release_does_not_depend_on_the_duration(operating):
 @pytest.mark.parametrize("event", events.IN_WIND, ids=lambda event: event.name)
 @pytest.mark.parametrize("floater", FLOATERS)
 def test_ranges_of_the_operating_turbine(floater, event):
-    series, record = events.in_wind(floater, event)
-    for name in events.CHANNELS:
-        simulated, expected = series.channel(name), record.channel(name)
-        assert np.ptp(simulated) == pytest.approx(np.ptp(expected), rel=REQUIRED), name
-        assert simulated[0] == pytest.approx(expected[0], abs=REQUIRED * np.ptp(expected)), name
+    series, _ = events.in_wind(floater, event)
+    assert_follows_record(series, f"{floater}_{event.name}", events.CHANNELS)
 
 
 @pytest.mark.extended
@@ -90,12 +129,38 @@ def test_an_event_has_the_waves_of_a_named_load_case(operating, event):
 
 
 @pytest.mark.extended
-def test_a_gust_at_rated_wind_starts_from_the_unstable_equilibrium(operating):
+@pytest.mark.parametrize(
+    ("name", "wind_speed", "event"),
+    [
+        ("oc4_low_gust", 8.0, OperatingGust("B")),
+        ("oc4_rated_gust", 11.4, OperatingGust("B")),
+        ("oc4_rated_shutdown", 11.6, Shutdown(np.radians(8.0))),
+        pytest.param("oc4_step_up", 9.0, WindStep(5.0), marks=pytest.mark.slow),
+        pytest.param("oc4_step_down", 14.0, WindStep(-6.0), marks=pytest.mark.slow),
+    ],
+)
+def test_events_below_at_and_across_rated_wind(operating, name, wind_speed, event):
     still = fowtio.SeaState(kind="still")
-    rated = fowtio.LoadCase(name="rated", wind_speed=11.4, turbulence=None, sea=still)
-    series = fowtio.simulate(operating, rated, event=OperatingGust("B"))
-    # The pull to the equilibrium disturbs the rotor by less than a tenth of what the gust does.
-    assert series.channel("RotSpeed")[0] == pytest.approx(12.1, abs=0.15)
+    case = fowtio.LoadCase(name=name, wind_speed=wind_speed, turbulence=None, sea=still)
+    assert_follows_record(fowtio.simulate(operating, case, event=event), name)
+
+
+@pytest.mark.extended
+def test_a_gust_in_waves_at_the_unstable_rated_wind(operating):
+    sea = fowtio.SeaState(significant_height=0.2, peak_period=6.0)  # it hardly moves the floater
+    rated = fowtio.LoadCase(name="rated", wind_speed=11.4, turbulence=None, sea=sea)
+    series = fowtio.simulate(operating, rated, event=OperatingGust("B"), duration=50.0)
+    assert_follows_record(series, "oc4_rated_gust", ["TwrBsMyt", "RotSpeed"])
+
+
+@pytest.mark.extended
+def test_an_inclined_gust_in_the_columns_of_iecwind(operating, tmp_path):
+    time = np.linspace(0.0, 10.5, 106)
+    gust, cos, sin = operating_gust(time, 5.0), np.cos(np.radians(8)), np.sin(np.radians(8))
+    columns = np.broadcast_arrays(time, 9.4 * cos, 0, (9.4 + gust) * sin, 0, 0.2, 0, gust * cos)
+    np.savetxt(tmp_path / "eog.wnd", np.transpose(columns), fmt="%9.3f", delimiter="\t")
+    series = fowtio.simulate(operating, event=UniformWind(tmp_path / "eog.wnd"), duration=30.0)
+    assert_follows_record(series, "oc4_inclined_gust")
 
 
 def test_the_command_takes_degrees_and_reports_the_decay(cli, tmp_path):
@@ -133,6 +198,7 @@ def test_openfast_gets_the_event_after_the_transient(cli, tmp_path):
     ("options", "status"),
     [
         ("--release hieve=3", 2),
+        ("--release heave=3 --release heave=1", 2),
         ("--release heave=3 --shutdown 8", 2),
         ("--release heave=3 --elevation waves.outb", 2),
         ("--release heave=0", 1),
