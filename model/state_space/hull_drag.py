@@ -1,8 +1,10 @@
 """Quadratic drag of the hull beside state spaces that contain its linearisation.
 
-A state space knows the velocity w of a drag element, but not that of the water around it. The drag
-of the flow r = current - w is therefore averaged over the random relative velocity of the load
-case, whose Borgman coefficient is b:
+Where the velocity u of the waves is known, an element with the velocity w has Morison's drag
+K |r| r of the flow r = u + current - w. It replaces the linearised damping and `exciting_drag`.
+
+Otherwise, the drag of the flow r = current - w is averaged over the random relative velocity of
+the load case, whose Borgman coefficient is b:
 
     F = K √(b² + |r|²) r.
 
@@ -25,11 +27,11 @@ from numpy.typing import NDArray
 from scipy.optimize import nnls
 
 from model.dynamics.dofs import PLATFORM, reindex
-from model.dynamics.force import LinearisedForce
+from model.dynamics.force import Force, LinearisedForce, LinearTerms
 from model.dynamics.motion import Motion
 from model.frequencies import integration_weights
-from model.hydro.drag.elements import borgman_coefficients
-from model.hydro.drag.forces import MorisonDrag, ThirdOrderDrag, velocity_products
+from model.hydro.drag.elements import borgman_coefficients, resisted_directions
+from model.hydro.drag.forces import MeanDrag, MorisonDrag, SplashZoneDrag, ThirdOrderDrag, velocity_products
 from model.hydro.drag.linearisation import DragProblem, relative_covariance
 from model.interpolation import interpolate
 from model.system.response import Response
@@ -45,6 +47,10 @@ class HullDrag:
 
     Attributes
     ----------
+    position : (e, 3) array
+        [m]
+    direction : (e, 2, 3) array
+        Unit vectors along which the waves act; zero for a damping matrix.
     motion : (e, 2, 6) array
         Velocity of the elements per unit of the platform velocities.
     force : (e, 2, 6) array
@@ -57,32 +63,38 @@ class HullDrag:
         b² of both directions and L² [m²/s²], due to the waves and due to the turbulence.
     damping : (k, 6, 6) array
         The drag damping that the state spaces contain.
+    mean : (k, 6) array
+        The mean drag of the random velocities [N, N m], which the state spaces lack.
     height : float
         Significant wave height of the load case [m].
     intensity : (k,) array
         Its turbulence intensity.
     """
 
+    position: NDArray
+    direction: NDArray
     motion: NDArray
     force: NDArray
     current: NDArray
     one_sided: NDArray
     squares: NDArray
     damping: NDArray
+    mean: NDArray
     height: float
     intensity: NDArray
 
-    def element_forces(self, velocity: NDArray, borgman_square: NDArray | float = 0.0) -> NDArray:
+    def element_forces(self, velocity: NDArray, borgman_square: NDArray | float = 0.0, water: NDArray | float = 0.0) -> NDArray:
         """Return the forces (t, e, 6) that platform velocities (t, 6) add to those at rest.
 
-        `borgman_square` (e, 2) is b² [m²/s²]; it is zero in still water.
+        `borgman_square` (e, 2) is b² [m²/s²]; it is zero in still water. `water` (t, e, 2) is the
+        velocity of the waves [m/s].
         """
 
         def signed_square(flow: NDArray) -> NDArray:
             speed = np.sqrt(borgman_square + (flow**2).sum(axis=-1, keepdims=True))
             return (speed + self.one_sided[:, None] * flow[..., :1]) * flow
 
-        flow = self.current - np.einsum("eai,ti->tea", self.motion, velocity)
+        flow = water + self.current - np.einsum("eai,ti->tea", self.motion, velocity)
         change = signed_square(flow) - signed_square(self.current)
         return np.einsum("tea,eai->tei", change, self.force)
 
@@ -121,12 +133,15 @@ def hull_drag(
     motion = np.vstack([motion, first_direction * quadratic.motion[:, None]])
     squares = [_squares(*case, motion) for case in zip(problems, responses, strict=True)]
     return HullDrag(
+        position=np.pad(drag.members.position, [(0, len(columns)), (0, 0)]),
+        direction=np.pad(resisted_directions(drag.members), [(0, len(columns)), (0, 0), (0, 0)]),
         motion=motion,
         force=np.vstack([force, first_direction * columns[:, None]]),
         current=np.pad(current, [(0, len(columns)), (0, 0)]),
         one_sided=np.pad(members.one_sided[0], (0, len(columns))),
         squares=np.stack(squares),
         damping=np.stack([response.forces[drag.name] for response in responses]) + third_order,
+        mean=np.stack([_mean_drag(drag, response) for response in responses]),
         height=height,
         intensity=intensity,
     )
@@ -151,6 +166,34 @@ def _platform_motion(response: Response) -> Motion:
         amplitude=np.sqrt(spectra * integration_weights(omega))[None],
         receptance=receptance,
     )
+
+
+def _terms(force: Force, response: Response) -> LinearTerms:
+    """Return a force as it is linearised in a response; it has no terms if that lacks the force."""
+    if force.name not in response.forces:
+        return LinearTerms()
+    linearised = force.linearise(response.offset, response.excitation.batched())
+    if not isinstance(linearised, LinearisedForce):
+        return linearised
+    return linearised.terms(linearised.update(_platform_motion(response), None))
+
+
+def _mean_drag(drag: MorisonDrag, response: Response) -> NDArray:
+    """Return the mean drag (6,) of the random velocities, below and above still water."""
+    submerged = _terms(MeanDrag(drag), response).mean_force
+    mean = np.zeros(6) if submerged is None else submerged[0]
+    splash_zone = response.forces.get(SplashZoneDrag.name)
+    return mean if splash_zone is None else mean + splash_zone[:, -1]
+
+
+def exciting_drag(drag: MorisonDrag, response: Response) -> NDArray:
+    """Return the linearised drag (m, n, 6) per metre of the waves of a response [N/m, N m/m]."""
+    total = np.zeros((*response.excitation.wave_spectrum.shape, 6), dtype=complex)
+    for force in (drag, ThirdOrderDrag(drag)):
+        excitation = _terms(force, response).excitation
+        if excitation is not None:
+            total += np.moveaxis(excitation[0], -1, 0)
+    return total
 
 
 def _squares(problem: DragProblem, response: Response, element_motion: NDArray) -> NDArray:
@@ -178,12 +221,11 @@ def third_order_damping(
 
     The modes have the frequencies (m,) [rad/s] and the real platform motions `shape` (6, m).
     """
-    cubic = ThirdOrderDrag(drag).linearise(response.offset, response.excitation.batched())
-    if ThirdOrderDrag.name not in response.forces or not isinstance(cubic, LinearisedForce):
+    dynamic_stiffness = _terms(ThirdOrderDrag(drag), response).dynamic_stiffness
+    if dynamic_stiffness is None:
         return np.zeros((6, 6))
     omega = response.excitation.omega
-    terms = cubic.terms(cubic.update(_platform_motion(response), None))
-    damping = np.asarray(terms.dynamic_stiffness)[0].imag / omega[:, None, None]
+    damping = dynamic_stiffness[0].imag / omega[:, None, None]
     forces = np.einsum("mij,jm->im", interpolate(frequency, omega, damping), shape)
     return forces @ np.linalg.pinv(shape)
 
@@ -207,6 +249,8 @@ def with_fewer_elements(drag: HullDrag) -> HullDrag:
     kept = np.array(chosen, dtype=int)[weights > 0]
     return replace(
         drag,
+        position=drag.position[kept],
+        direction=drag.direction[kept],
         motion=drag.motion[kept],
         force=drag.force[kept] * (weights[weights > 0] / size[kept])[:, None, None],
         current=drag.current[kept],
@@ -216,7 +260,7 @@ def with_fewer_elements(drag: HullDrag) -> HullDrag:
 
 
 def _sampled_forces(drag: HullDrag) -> NDArray:
-    """Return the scaled forces (s, e) at random velocities, in still water and in the load case."""
+    """Return the scaled forces (s, e) at random velocities: in still water, load case and waves."""
     # In these coordinates all motions have a similar drag, even a spar's pitch about its middle.
     factor = np.linalg.norm(drag.force, axis=2) / (np.linalg.norm(drag.motion, axis=2) + 1e-300)
     values, vectors = np.linalg.eigh(np.einsum("ea,eai,eaj->ij", factor, drag.motion, drag.motion))
@@ -228,7 +272,25 @@ def _sampled_forces(drag: HullDrag) -> NDArray:
     fastest = np.abs(drag.motion @ velocity.T).max(axis=(0, 1))
     velocity *= (np.geomspace(0.1, 2.0, _SAMPLES) / fastest)[:, None]  # m/s
     in_load_case = drag.squares[:, :, :2].sum(axis=-1).mean(axis=0)
-    forces = np.vstack([drag.element_forces(velocity), drag.element_forces(velocity, in_load_case)])
+    forces = np.vstack(
+        [
+            drag.element_forces(velocity),
+            drag.element_forces(velocity, in_load_case),
+            drag.element_forces(velocity, water=_sampled_waves(drag)),
+        ]
+    )
     forces = forces @ basis
     forces /= np.linalg.norm(forces.sum(axis=1), axis=1)[:, None, None] + 1e-300
     return forces.mT.reshape(-1, len(drag.motion))
+
+
+def _sampled_waves(drag: HullDrag) -> NDArray:
+    """Return the velocities (s, e, 2) of random deep-water waves with 1 m/s at the surface."""
+    random = np.random.default_rng(1)
+    heading, phase = random.uniform(0, 2 * np.pi, (2, _SAMPLES))
+    radius = np.linalg.norm(drag.position, axis=1).max() or 1.0
+    wavelength = radius * random.permutation(np.geomspace(2.0, 20.0, _SAMPLES))
+    # The velocity is the gradient of the potential exp(k (z - i x)), with x along the waves.
+    gradient = np.stack([-1j * np.cos(heading), -1j * np.sin(heading), np.ones(_SAMPLES)])
+    potential = np.exp(2 * np.pi / wavelength * (drag.position @ gradient) + 1j * phase)
+    return np.einsum("eai,is,es->sea", drag.direction, gradient, potential).real

@@ -39,11 +39,12 @@ typedef struct {
     fw_data d;
     int all_points; /* Model Exchange: all operating points are integrated, not only those with weight */
     int short_of_memory;
+    const fw_morison *morison;                 /* NULL unless the drag is that of the actual flow; see fw_choose_drag */
     fw_values *v;
     size_t size;                               /* of v in bytes */
     double *state, *control, *parameter;       /* in v; state: the modes of all points, then the extra states */
     double *input, *given, *slope, *previous;  /* in v; slope: for the next step; previous: at the start of the last step */
-    double *signal;                            /* in v: what sea, turbulence and periodic loads add to the columns */
+    double *signal;                            /* in v: what sea, turbulence and periodic loads add to the columns; then the wave velocities */
     double *drive, *driven_by;                 /* in v: B (u - start) of the points with weight, and these columns u */
     fw_series sea, sea_noise, *turbulence;     /* made when they are first needed; turbulence for each point */
     double *series_parameter;                  /* that they belong to */
@@ -58,6 +59,8 @@ typedef struct {
 
 static double *fw_doubles(fw_model *m, size_t count) { return fw_allocate(&m->file, count, sizeof(double)); }
 
+static size_t fw_signals(const fw_model *m) { return (size_t)m->d.columns + 2 * (size_t)m->d.drag.elements; }
+
 /* Read the model, and allocate all that its simulation needs but the series; 0 and the file's `problem` on failure. */
 static int fw_build(fw_model *m, const char *resources, const char *token)
 {
@@ -68,7 +71,7 @@ static int fw_build(fw_model *m, const char *resources, const char *token)
     states = d->modes + d->extras, parameters = (size_t)d->variables.parameters;
     {
         double **array[] = {&m->state, &m->control, &m->parameter, &m->input, &m->given, &m->slope, &m->previous, &m->signal, &m->drive, &m->driven_by};
-        const size_t length[] = {states, (size_t)d->controller.states, parameters, inputs, inputs, inputs, inputs, columns, d->modes, columns};
+        const size_t length[] = {states, (size_t)d->controller.states, parameters, inputs, inputs, inputs, inputs, fw_signals(m), d->modes, columns};
         for (k = 0; k < sizeof length / sizeof *length; k++) count += length[k];
         m->size = sizeof *m->v + count * sizeof(double);
         m->v = fw_allocate(&m->file, m->size, 1);
@@ -162,14 +165,27 @@ static int fw_sea_acts(const fw_model *m) { return !m->v->waves_outside && fw_he
 
 static int fw_drag_is_quadratic(const fw_model *m) { return m->d.drag.elements && fw_parameter(m, P_LINEAR_DRAG) == 0.0; }
 
-/* The relative change of the drag with which the internal sea pulls, per metre of its waves, from that of the load case.
-   All operating points share the sea; the first one stands for them. */
-static double fw_drag_growth(const fw_model *m)
+/* Whether the parameters of the seas are those of the load case. Importers may round them to single precision. */
+static int fw_sea_is_exported(const fw_model *m)
 {
-    const fw_drag *g = &m->d.drag;
-    if (!fw_drag_is_quadratic(m) || g->height <= 0.0) return 0.0;
-    fw_prepare_drag(g, 0, fw_height(m) / g->height, 1.0);
-    return g->point->growth;
+    const fw_sea *s = &m->d.sea;
+    const double *start = m->d.variables.start;
+    int i, k;
+    for (i = 0; i < s->seas; i++)
+        for (k = s->first[i]; k < s->first[i] + SEA_SIZE; k++)
+            if (fabs(m->parameter[k] - start[k]) > 1e-6 * fabs(start[k])) return 0;
+    return 1;
+}
+
+/* In the sea of the load case, the drag is that which `run` has found. Any other internal sea needs that of the actual flow. */
+static void fw_choose_drag(fw_model *m)
+{
+    const int actual = m->d.morison.drag && fw_drag_is_quadratic(m) && fw_sea_acts(m) && !fw_sea_is_exported(m);
+    const fw_morison *morison = actual ? &m->d.morison : NULL;
+    if (morison == m->morison) return;
+    m->morison = morison;
+    fw_clear_series(&m->sea);
+    fw_clear_series(&m->sea_noise);
 }
 
 /* Turbulence intensities of the rotor-effective wind speed and of all other sources; whether there is any turbulence. */
@@ -188,13 +204,13 @@ static void fw_check_series(fw_model *m)
     const int *named = m->d.variables.named;
     double gain[2];
     int k, i;
+    fw_choose_drag(m);
     fw_intensities(m, gain);
     for (k = 0; k < m->d.variables.parameters; k++) {
         const double value = k == named[P_INTENSITY] ? gain[0] : m->parameter[k];
         if (value == m->series_parameter[k]) continue;
         m->series_parameter[k] = value;
         if (k == named[P_INTENSITY] || k == named[P_GRADIENT] || k == named[P_WIND_SEED]) fw_clear_turbulence(m);
-        if (k == named[P_LINEAR_DRAG]) fw_clear_series(&m->sea);
         if (k == s->seed) fw_clear_series(&m->sea_noise);
         for (i = 0; i < s->seas; i++)
             if (k == s->seed || (k >= s->first[i] && k < s->first[i] + SEA_SIZE)) fw_clear_series(&m->sea);
@@ -205,6 +221,17 @@ static void fw_add_noise(fw_model *m, fw_series *s, const fw_noise *n, const dou
 {
     if (!s->samples && !fw_make_noise(s, n, m->d.period, gain, seed, (uint64_t)stream)) m->short_of_memory = 1;
     else fw_add_series(s, m->v->signal_time / m->d.period, factor, n->column, n->columns, m->signal);
+}
+
+static void fw_add_waves(fw_model *m)
+{
+    const fw_sea *s = &m->d.sea;
+    const fw_morison *w = m->morison;
+    const fw_noise *noise = w ? &w->noise : &m->d.sea_noise;
+    const double one[2] = {1.0, 1.0}, ratio = noise->bands ? fw_height(m) / noise->scale : 0.0;
+    if (!m->sea.samples && !fw_make_sea(&m->sea, s, w, m->parameter, m->d.period)) m->short_of_memory = 1;
+    else fw_add_series(&m->sea, m->v->signal_time / m->d.period, 1.0, w ? w->column : s->column, w ? w->columns : s->columns, m->signal);
+    if (ratio > 0.0) fw_add_noise(m, &m->sea_noise, noise, one, m->parameter[s->seed], 1, ratio * ratio);
 }
 
 /* Add the harmonics of the azimuth. */
@@ -228,18 +255,12 @@ static void fw_add_periodic(fw_model *m)
 static const double *fw_signal(fw_model *m, double t)
 {
     const fw_data *d = &m->d;
-    const double one[2] = {1.0, 1.0};
     const int k = m->v->point + (m->v->weight > 0.5);
     double gain[2];
     if (fabs(m->v->signal_time - t) < FW_SAME) return m->signal;
     m->v->signal_time = t;
-    memset(m->signal, 0, (size_t)d->columns * sizeof *m->signal);
-    if (fw_sea_acts(m)) {
-        const double ratio = d->sea_noise.bands ? fw_height(m) / d->sea_noise.scale : 0.0;
-        if (!m->sea.samples && !fw_make_sea(&m->sea, &d->sea, m->parameter, fw_drag_growth(m), d->period)) m->short_of_memory = 1;
-        else fw_add_series(&m->sea, t / d->period, 1.0, d->sea.column, d->sea.columns, m->signal);
-        if (ratio > 0.0) fw_add_noise(m, &m->sea_noise, &d->sea_noise, one, m->parameter[d->sea.seed], 1, ratio * ratio);
-    }
+    memset(m->signal, 0, fw_signals(m) * sizeof *m->signal);
+    if (fw_sea_acts(m)) fw_add_waves(m);
     if (fw_intensities(m, gain))
         fw_add_noise(m, m->turbulence + k, d->turbulence + k, gain, fw_parameter(m, P_WIND_SEED), 2, fw_slow_wind(m) / d->turbulence[k].scale);
     fw_add_periodic(m);
@@ -264,8 +285,9 @@ static void fw_drag_force(const fw_model *m, const double *velocity, double *for
     fw_intensities(m, intensity);
     memset(force, 0, 6 * sizeof *force);
     for (k = m->v->point; k <= fw_last_point(m); k++) {
-        fw_prepare_drag(g, k, waves, g->intensity[k] > 0.0 ? intensity[0] / g->intensity[k] : 0.0);
-        fw_add_point_drag(g, k, fw_weight(m, k), velocity, force);
+        if (m->morison) fw_prepare_drag(g, k, 0.0, 0.0); /* no velocity is left to average over */
+        else fw_prepare_drag(g, k, waves, g->intensity[k] > 0.0 ? intensity[0] / g->intensity[k] : 0.0);
+        fw_add_point_drag(g, k, fw_weight(m, k), velocity, m->signal + m->d.columns, force);
     }
 }
 
@@ -542,7 +564,7 @@ static int fw_linear_drag_fails(fw_model *m)
     if (fw_dot6(velocity, velocity) < FW_SLOW_SPEED * FW_SLOW_SPEED) return 0;
     for (i = 0; i < 6; i++) linear += velocity[i] * fw_dot6(damping + 6 * i, velocity);
     fw_drag_force(m, velocity, force);
-    quadratic = linear - fw_dot6(force, velocity);
+    quadratic = linear - fw_dot6(force, velocity) + fw_dot6(m->d.drag.point[m->v->point].mean, velocity);
     return quadratic > 2.0 * linear || 2.0 * quadratic < linear;
 }
 

@@ -13,7 +13,7 @@ typedef struct {
 /* The drag of one operating point, which is prepared again when waves or turbulence change. */
 typedef struct {
     double waves, turbulence; /* their sizes over those of the load case */
-    double growth;            /* relative change of b from the load case */
+    double mean[6];           /* force of the random velocities */
     double damping[36];       /* of small motions, less that of the modes */
     fw_element *element;
 } fw_drag_point;
@@ -21,7 +21,7 @@ typedef struct {
 typedef struct {
     int elements;
     const int *column;
-    const double *motion, *force, *current, *one_sided, *squares, *damping, *intensity; /* see HullDrag */
+    const double *position, *direction, *motion, *force, *current, *one_sided, *squares, *damping, *mean, *intensity; /* see HullDrag */
     double height;
     fw_drag_point *point;
 } fw_drag;
@@ -30,12 +30,15 @@ static void fw_load_drag(fw_file *f, int columns, int points, fw_drag *g)
 {
     int k;
     g->elements = fw_length(f, "drag.motion", 0, 1);
+    g->position = fw_array(f, "drag.position", 2, g->elements, 3);
+    g->direction = fw_array(f, "drag.direction", 3, g->elements, 2, 3);
     g->motion = fw_array(f, "drag.motion", 3, g->elements, 2, 6);
     g->force = fw_array(f, "drag.force", 3, g->elements, 2, 6);
     g->current = fw_array(f, "drag.current", 2, g->elements, 2);
     g->one_sided = fw_array(f, "drag.one_sided", 1, g->elements);
     g->squares = fw_array(f, "drag.squares", 4, points, g->elements, 3, 2);
     g->damping = fw_array(f, "drag.damping", 3, points, 6, 6);
+    g->mean = fw_array(f, "drag.mean", 2, points, 6);
     g->intensity = fw_array(f, "drag.intensity", 1, points);
     g->height = fw_real(f, "drag.height");
     g->column = fw_indices(f, "drag.column", 6, 0, columns);
@@ -88,26 +91,26 @@ static void fw_prepare_drag(const fw_drag *g, int point, double waves, double tu
         const double faded = size < exported_size ? 1.0 - size / exported_size : 0.0;
         int i;
         for (i = 0; i < 36; i++) p->damping[i] = present[i] - fw_blend(exported[i], g->damping[36 * point + i], faded);
-        p->growth = exported_size > 0.0 ? size / exported_size - 1.0 : 0.0;
+        for (i = 0; i < 6; i++) p->mean[i] = exported_size > 0.0 ? g->mean[6 * point + i] * size / exported_size : 0.0;
         p->waves = waves, p->turbulence = turbulence;
     }
 }
 
-/* Add weight times the force (6) of a prepared point at the platform velocities (6). */
-static void fw_add_point_drag(const fw_drag *g, int point, double weight, const double *velocity, double *out)
+/* Add weight times the force (6) of a prepared point at the platform velocities (6) and the wave velocities (elements, 2). */
+static void fw_add_point_drag(const fw_drag *g, int point, double weight, const double *velocity, const double *water, double *out)
 {
     const fw_drag_point *p = g->point + point;
     double sum[6];
     int k, a, i;
-    for (i = 0; i < 6; i++) sum[i] = -fw_dot6(p->damping + 6 * i, velocity);
+    for (i = 0; i < 6; i++) sum[i] = p->mean[i] - fw_dot6(p->damping + 6 * i, velocity);
     for (k = 0; k < g->elements; k++) {
         const fw_element *e = p->element + k;
         const double *motion = g->motion + 12 * k, *force = g->force + 12 * k;
         const double w[2] = {fw_dot6(motion, velocity), fw_dot6(motion + 6, velocity)}, square = w[0] * w[0] + w[1] * w[1];
-        const double flow[2] = {g->current[2 * k] - w[0], g->current[2 * k + 1] - w[1]};
+        const double flow[2] = {water[2 * k] + g->current[2 * k] - w[0], water[2 * k + 1] + g->current[2 * k + 1] - w[1]};
         double share, nonlinear[2];
-        if (square <= e->square[2]) continue;
-        share = 1.0 - e->square[2] / square;
+        if (square < e->square[2]) continue;
+        share = square > 0.0 ? 1.0 - e->square[2] / square : 1.0;
         for (a = 0; a < 2; a++) {
             const double coefficient = sqrt(e->square[a] + flow[0] * flow[0] + flow[1] * flow[1]) + g->one_sided[k] * flow[0];
             const double linear = e->at_rest[a] - e->slope[a][0] * w[0] - e->slope[a][1] * w[1];

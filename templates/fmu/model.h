@@ -57,6 +57,7 @@ typedef struct {
     fw_variables variables;
     fw_sea sea;
     fw_drag drag;
+    fw_morison morison;
     fw_tension tension;
     fw_line_drag line_drag;
     fw_periodic periodic;
@@ -176,6 +177,7 @@ static int fw_load(fw_file *f, fw_data *d)
     if (fw_find_record(f, "sea.force")) fw_load_sea(f, d->columns, d->variables.parameters, &d->sea);
     if (fw_find_record(f, "sea_noise.factor")) fw_load_noise(f, "sea_noise", d->columns, &d->sea_noise);
     if (fw_find_record(f, "drag.motion")) fw_load_drag(f, d->columns, d->points, &d->drag);
+    if (fw_find_record(f, "morison.profile")) fw_load_morison(f, d->columns, &d->sea, &d->drag, &d->morison);
     if (fw_find_record(f, "tension.table")) fw_load_tension(f, d->rows, &d->tension);
     if (fw_find_record(f, "line_drag.growth")) fw_load_line_drag(f, d, &d->line_drag);
     if (fw_find_record(f, "periodic.order")) fw_load_periodic(f, d, &d->periodic);

@@ -2,7 +2,7 @@
 #ifndef FOWTIO_SEA_H
 #define FOWTIO_SEA_H
 
-#include "series.h"
+#include "drag.h"
 
 #define FW_DIRECTIONS 180 /* steps of the directions of short-crested seas */
 #define FW_LOWEST 0.4     /* of the peak frequency; the spectrum has no energy below */
@@ -14,7 +14,7 @@ typedef struct {
     const int *first;  /* parameter of each sea */
     const int *column; /* the six wave forces first */
     const double *heading, *omega, *force; /* force: (headings, frequencies, columns, 2) */
-    const double *drag;                    /* (headings, frequencies, 6, 2): the part of the wave forces that is drag */
+    int exciting_drag;                     /* the first of six columns that repeat the drag in the wave forces, or -1 */
     const double *drift, *drift_band;      /* (drifts, drifts, 6, 2) for waves along x */
     double drift_step, top;
 } fw_sea;
@@ -28,7 +28,7 @@ static void fw_load_sea(fw_file *f, int columns, int parameters, fw_sea *s)
     s->frequencies = fw_length(f, "sea.force", 1, 2);
     s->columns = fw_length(f, "sea.force", 2, 6);
     s->force = fw_array(f, "sea.force", 4, s->headings, s->frequencies, s->columns, 2);
-    s->drag = fw_array(f, "sea.drag", 4, s->headings, s->frequencies, 6, 2);
+    s->exciting_drag = fw_index(f, "sea.exciting_drag", -1, s->columns - 5);
     s->heading = fw_array(f, "sea.heading", 1, s->headings);
     s->omega = fw_array(f, "sea.omega", 1, s->frequencies);
     s->column = fw_indices(f, "sea.column", s->columns, 0, columns);
@@ -37,6 +37,30 @@ static void fw_load_sea(fw_file *f, int columns, int parameters, fw_sea *s)
     s->drift_band = fw_array(f, "sea.drift_band", 1, 2);
     s->drift_step = fw_real(f, "sea.drift_step");
     s->top = fw_real(f, "sea.top");
+}
+
+/* For drag in the actual flow; see MorisonTable in fowtio/export/fmu/tables.py. */
+typedef struct {
+    const fw_drag *drag;
+    const double *wavenumber, *profile, *exciting, *drift;
+    fw_noise noise;
+    int any_sea;
+    int columns, *column; /* those of the sea, then the wave velocities, which follow all columns of the model */
+} fw_morison;
+
+static void fw_load_morison(fw_file *f, int columns, const fw_sea *s, const fw_drag *g, fw_morison *w)
+{
+    int k;
+    w->drag = g;
+    w->wavenumber = fw_array(f, "morison.wavenumber", 1, s->frequencies);
+    w->profile = fw_array(f, "morison.profile", 3, s->frequencies, g->elements, 2);
+    w->exciting = fw_array(f, "morison.exciting", 4, s->headings, s->frequencies, 6, 2);
+    w->drift = fw_array(f, "morison.drift", 4, s->drifts, s->drifts, 6, 2);
+    w->any_sea = fw_index(f, "morison.any_sea", 0, 2);
+    if (fw_find_record(f, "morison.noise.factor")) fw_load_noise(f, "morison.noise", columns, &w->noise);
+    w->columns = s->columns + 2 * g->elements;
+    w->column = fw_allocate(f, (size_t)w->columns, sizeof *w->column);
+    for (k = 0; k < w->columns && !f->problem[0]; k++) w->column[k] = k < s->columns ? s->column[k] : columns + k - s->columns;
 }
 
 /* Significant height of all seas together. */
@@ -74,14 +98,39 @@ static void fw_add_wave(const fw_sea *s, const double *table, int columns, doubl
     }
 }
 
+/* Take the linearised drag of one wave out of a line, and add its velocities (elements, 2, 2) after the columns of the sea. */
+static void fw_add_flow(const fw_sea *s, const fw_morison *w, double omega, double heading, const double *wave, double *line)
+{
+    const fw_drag *g = w->drag;
+    const double c = cos(heading), n = sin(heading), opposite[2] = {-wave[0], -wave[1]};
+    double weight, *velocity = line + 2 * s->columns;
+    const size_t k = (size_t)fw_between(s->omega, s->frequencies, omega, &weight);
+    const double wavenumber = fw_blend(w->wavenumber[k], w->wavenumber[k + 1], weight);
+    const double *low = w->profile + 2 * k * (size_t)g->elements, *high = low + 2 * g->elements;
+    int e, a;
+    fw_add_wave(s, w->exciting, 6, omega, heading, opposite, line);
+    if (s->exciting_drag >= 0) fw_add_wave(s, w->exciting, 6, omega, heading, opposite, line + 2 * s->exciting_drag);
+    for (e = 0; e < g->elements; e++, low += 2, high += 2) {
+        const double lag = wavenumber * (c * g->position[3 * e] + n * g->position[3 * e + 1]);
+        const double re = wave[0] * cos(lag) + wave[1] * sin(lag), im = wave[1] * cos(lag) - wave[0] * sin(lag);
+        for (a = 0; a < 2; a++, velocity += 2) {
+            const double *direction = g->direction + 6 * e + 3 * a;
+            const double level = fw_blend(low[0], high[0], weight) * (c * direction[0] + n * direction[1]);
+            const double upward = fw_blend(low[1], high[1], weight) * direction[2]; /* a quarter period ahead */
+            velocity[0] += level * re - upward * im;
+            velocity[1] += level * im + upward * re;
+        }
+    }
+}
+
 /* Add the difference-frequency force (6, 2) of two waves with the product of amplitudes (re, im); linear in both frequencies. */
-static void fw_add_pair(const fw_sea *s, double one, double other, double re, double im, double *sum)
+static void fw_add_pair(const fw_sea *s, const double *drift, double one, double other, double re, double im, double *sum)
 {
     double a = one / s->drift_step - 1.0, b = other / s->drift_step - 1.0, force[12];
     const double *low, *high;
     int j;
     if (!(a >= 0.0 && b >= 0.0 && a < s->drifts - 1 && b < s->drifts - 1)) return;
-    low = s->drift + 12 * ((size_t)a * (size_t)s->drifts + (size_t)b);
+    low = drift + 12 * ((size_t)a * (size_t)s->drifts + (size_t)b);
     high = low + 12 * (size_t)s->drifts;
     a -= (int)a;
     b -= (int)b;
@@ -93,17 +142,17 @@ static void fw_add_pair(const fw_sea *s, double one, double other, double re, do
 }
 
 /* Add the mean and slow drift of one sea with the amplitudes wave (lines, 2); pairs of waves from different seas have none. */
-static void fw_add_drift(const fw_sea *s, double dw, double heading, const double *wave, int lines, double *line)
+static void fw_add_drift(const fw_sea *s, const double *drift, double dw, double heading, const double *wave, int lines, int columns, double *line)
 {
     const double c = cos(heading), n = sin(heading);
     int i, k, j;
-    for (k = 0; k < lines && k * dw <= s->drift_band[1]; k++, line += 2 * s->columns) {
+    for (k = 0; k < lines && k * dw <= s->drift_band[1]; k++, line += 2 * columns) {
         double sum[12] = {0};
         if (k && k * dw < s->drift_band[0]) continue;
         for (i = 0; i + k < lines; i++) {
             const double *a = wave + 2 * (i + k), *b = wave + 2 * i;
             const double re = a[0] * b[0] + a[1] * b[1], im = a[1] * b[0] - a[0] * b[1];
-            if (re != 0.0 || im != 0.0) fw_add_pair(s, (i + k) * dw, i * dw, re, im, sum);
+            if (re != 0.0 || im != 0.0) fw_add_pair(s, drift, (i + k) * dw, i * dw, re, im, sum);
         }
         for (j = 0; j < 12; j++) { /* the table is for waves along x */
             const int axis = j / 2 % 3, first = j / 6 * 6 + j % 2;
@@ -132,15 +181,15 @@ static double fw_direction(const double *below, double number)
 }
 
 /* Add one sea to the lines, and write its amplitudes to wave. Every line has one direction. */
-static void fw_add_sea(const fw_sea *s, const double *parameter, int sea, double drag_growth, double period, int lines, double *line, double *wave)
+static void fw_add_sea(const fw_sea *s, const fw_morison *w, const double *parameter, int sea, double period, int lines, int columns, double *line, double *wave)
 {
     const double *p = parameter + s->first[sea];
     const uint64_t seed = fw_seed(parameter[s->seed]), stream = (uint64_t)sea << 33;
     double below[FW_DIRECTIONS + 1];
     int k;
     fw_spread(p[SEA_SPREADING], below);
-    for (k = 0; k < lines; k++, line += 2 * s->columns, wave += 2) {
-        double f = k / period, heading = p[SEA_HEADING], a, phase, grown[2];
+    for (k = 0; k < lines; k++, line += 2 * columns, wave += 2) {
+        double f = k / period, heading = p[SEA_HEADING], a, phase;
         wave[0] = wave[1] = 0.0;
         if (f * p[SEA_TP] < FW_LOWEST || FW_TURN * f < p[SEA_LOW] || FW_TURN * f > p[SEA_HIGH]) continue;
         a = sqrt(2.0 * fw_jonswap(f, p[SEA_HS], p[SEA_TP], p[SEA_GAMMA]) / period);
@@ -149,25 +198,26 @@ static void fw_add_sea(const fw_sea *s, const double *parameter, int sea, double
         wave[1] = a * sin(phase);
         if (p[SEA_SPREADING] > 0.0) heading += fw_direction(below, fw_random(seed, stream + (uint64_t)k + (UINT64_C(1) << 34)));
         fw_add_wave(s, s->force, s->columns, FW_TURN * f, heading, wave, line);
-        grown[0] = drag_growth * wave[0], grown[1] = drag_growth * wave[1];
-        fw_add_wave(s, s->drag, 6, FW_TURN * f, heading, grown, line);
+        if (w) fw_add_flow(s, w, FW_TURN * f, heading, wave, line);
     }
 }
 
-/* Synthesise the loads of all seas, with 1 + drag_growth times the drag of the table; 0 when memory is short. */
-static int fw_make_sea(fw_series *series, const fw_sea *s, const double *parameter, double drag_growth, double period)
+/* Synthesise the loads of all seas, with linearised drag if w is NULL, or else with the wave velocities; 0 when memory is short. */
+static int fw_make_sea(fw_series *series, const fw_sea *s, const fw_morison *w, const double *parameter, double period)
 {
+    const int columns = w ? w->columns : s->columns;
+    const double *drift = w ? w->drift : s->drift;
     const int lines = 1 + (int)fw_clip(s->top * period, 0.0, FW_MAX_LINE);
-    double *wave = calloc((size_t)lines, 2 * ((size_t)s->columns + 1) * sizeof *wave), *line;
+    double *wave = calloc((size_t)lines, 2 * ((size_t)columns + 1) * sizeof *wave), *line;
     int i, ok;
     if (!wave) return 0;
     line = wave + 2 * lines;
     for (i = 0; i < s->seas; i++) {
         if (parameter[s->first[i] + SEA_HS] <= 0.0) continue;
-        fw_add_sea(s, parameter, i, drag_growth, period, lines, line, wave);
-        if (s->drifts) fw_add_drift(s, FW_TURN / period, parameter[s->first[i] + SEA_HEADING], wave, lines, line);
+        fw_add_sea(s, w, parameter, i, period, lines, columns, line, wave);
+        if (s->drifts) fw_add_drift(s, drift, FW_TURN / period, parameter[s->first[i] + SEA_HEADING], wave, lines, columns, line);
     }
-    ok = fw_synthesise(series, line, lines, s->columns);
+    ok = fw_synthesise(series, line, lines, columns);
     free(wave);
     return ok;
 }

@@ -26,6 +26,7 @@ from fowtio.export.fmu.tables import (
     SEA_TOP,
     FmuRotor,
     FmuTables,
+    MorisonTable,
     NoiseTable,
     PeriodicTable,
     SeaTable,
@@ -37,12 +38,13 @@ from fowtio.export.state_space.fit import SolvedCase, separation, solved_case, w
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation
+from model.environment.airy import depth_profiles, wavenumber
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.frequencies import band_edges, midpoints
 from model.hydro.coefficients import HydroCoefficients, headings_cover
 from model.hydro.drag.drift_damping import damped
-from model.hydro.drag.linearisation import linear_drag_model
+from model.hydro.drag.linearisation import follows_water, linear_drag_model
 from model.hydro.qtf import QTF
 from model.interpolation import interpolate
 from model.loads.channels import response_spectra
@@ -50,6 +52,7 @@ from model.mooring.channels import is_tension
 from model.state_space.equations import LinearEquations, force_signals, froude_factor
 from model.state_space.hull_drag import (
     HullDrag,
+    exciting_drag,
     hull_drag,
     third_order_damping,
     with_fewer_elements,
@@ -111,18 +114,25 @@ def inside_of(
     groups: Collection[str],
     reach: np.ndarray | None,
     controller: bool,
+    dynamic_lines: bool,
 ) -> FmuTables:
-    """Return all tables; that of the tensions covers a reach (6,) unless this is None."""
+    """Return all tables; that of the tensions covers a reach (6,) unless this is None.
+
+    `dynamic_lines` says whether the study has such lines, even if still water leaves them out.
+    """
     result, points = solved[own].result, [each.result.point for each in solved]
-    sea, rotor, measured = "sea" in groups, _rotor(result.model, points, own, controller), None
+    sea = _sea(solved[own]) if "sea" in groups else None
+    rotor, measured = _rotor(result.model, points, own, controller), None
     if "wind" in groups and result.point.rotor and (rotor is not None or len(points) > 1):
         winds = [(nominal_wind(result.model, p.wind_speed), p.rotor) for p in points if p.rotor]
         measured = np.stack([averaging_filter(wind, blades) for wind, blades in winds])
     drag = drag_of([case.result for case in solved])
+    drag = None if drag is None else with_fewer_elements(drag)
     return FmuTables(
-        sea=_sea(solved[own]) if sea else None,
+        sea=sea,
         sea_noise=_sea_noise(result) if sea else None,
-        drag=None if drag is None else with_fewer_elements(drag),
+        drag=drag,
+        morison=_morison(solved[own], sea, drag, dynamic_lines) if sea and drag else None,
         turbulence=_turbulence(solved, reductions, own) if "turbulence" in groups else None,
         periodic=_periodic(solved),
         rotor=rotor,
@@ -157,7 +167,8 @@ def with_sea_headings(solved: SolvedCase, headings: Sequence[float], *, sea: boo
     spectra = with_headings(_first_order(result.response.excitation), added)
     wide = _with_linear_drag(result, with_rotor(result.model, result.point, result.rotor), spectra)
     waves = solved_case(result, solved.equations.outputs, wide).waves
-    return replace(solved, waves=solved.waves.joined(waves, range(len(known), len(waves.heading))))
+    joined = solved.waves.joined(waves, range(len(known), len(waves.heading)))
+    return replace(solved, waves=joined, widened=wide)
 
 
 def _first_order(spectra: Excitation) -> Excitation:
@@ -209,10 +220,41 @@ def _sea(solved: SolvedCase) -> SeaTable:
         heading=heading,
         columns=tuple(map(load_port, waves.names)),
         force=np.stack([waves.at(omega, column) for column in columns]),
-        drag=interpolate(omega, waves.omega, waves.drag[columns, :, :6], 1),
         start=tuple(jonswap_sea(sea) for sea in (first, *(others[:1] or [none]))),
         drift=drift_table(drift, first.heading),
         drift_band=(0.0, 0.0) if drift is None else (drift.band[0], min(drift.band[1], DRIFT_TOP)),
+    )
+
+
+def _morison(
+    solved: SolvedCase, sea: SeaTable, drag: HullDrag, dynamic_lines: bool
+) -> MorisonTable | None:
+    """Table for drag in the actual flow; None if the FMU lacks the kinematics of the model."""
+    result, system = solved.result, solved.result.point.system
+    model, hydro = result.model, system.hydro
+    if not follows_water(model.options.drag_model) or system.surface_drag or any(system.doppler):
+        return None
+    members = platform_drag(system)
+    exciting = exciting_drag(members, result.response)
+    if solved.widened is not None:
+        exciting = np.vstack([exciting, exciting_drag(members, solved.widened)[len(exciting) :]])
+    columns = separation(sea.heading, solved.waves.heading).argmin(axis=1)
+    k = wavenumber(sea.omega, hydro.depth, hydro.gravity)
+    sum_forces = batch_excitation(result.point, [result.case], result.omega, [model.sum_forces])
+    spectra = sum_forces.added_force
+    return MorisonTable(
+        wavenumber=k,
+        profile=np.transpose(depth_profiles(sea.omega, k, hydro.depth, drag.position[:, 2])),
+        exciting=interpolate(sea.omega, result.omega, exciting[columns], 1),
+        drift=drift_table(result.drift, result.case.sea.heading),
+        noise=None if spectra is None else _force_noise(result, spectra[0]),
+        any_sea=not (
+            dynamic_lines
+            or system.drag.cutoff.any()
+            or system.hull
+            or model.forces
+            or model.sum_forces
+        ),
     )
 
 
@@ -237,13 +279,19 @@ def spectral_factor(spectra: np.ndarray) -> np.ndarray:
 
 def _sea_noise(result: LoadCaseResult) -> NoiseTable | None:
     """Table of the incoherent forces beside the slow drift, which the waves themselves cause."""
-    omega, spectra, height = result.omega, incoherent_forces(result.response), _height(result.case)
+    spectra, drift = incoherent_forces(result.response), _damped_drift(result)
+    if drift is not None:
+        slow = batch_excitation(result.point, [result.case], result.omega, [drift]).added_force
+        spectra = spectra if slow is None else spectra - slow[0]
+    return _force_noise(result, spectra)
+
+
+def _force_noise(result: LoadCaseResult, spectra: np.ndarray) -> NoiseTable | None:
+    """Table of platform forces with the cross spectra (n, 6, 6) in the sea of a load case."""
+    height = _height(result.case)
     if not (height and spectra.any()):
         return None
-    if (drift := _damped_drift(result)) is not None:
-        slow = batch_excitation(result.point, [result.case], omega, [drift]).added_force
-        spectra = spectra if slow is None else spectra - slow[0]
-    edges = band_edges(omega) / (2 * np.pi)
+    edges = band_edges(result.omega) / (2 * np.pi)
     count = np.searchsorted(edges[1:], NOISE_TOP)
     factor = np.sqrt(2 * np.pi) * spectral_factor(spectra[:count]).swapaxes(1, 2)
     return NoiseTable(columns=WAVE_FORCES, edges=edges[: count + 1], factor=factor, scale=height)

@@ -151,8 +151,9 @@ def linearise(
         _check_lead_time(lead_time, LONG_SHIFT / froude_factor(assembly.model.hydro), groups)
     require_plausible(assembly_alerts(assembly), case.name)
     cases = _cases(assembly, case, groups, wind_speeds)
-    dynamic_lines = moorings and has_waves(case)
-    solved = _solved(assembly, cases, dynamic_lines, allow_unstable)
+    lines = assembly.model.mooring
+    dynamic_lines = moorings and lines is not None and lines.dynamics is not None
+    solved = _solved(assembly, cases, dynamic_lines and has_waves(case), allow_unstable)
     own = cases.index(case)
     solved[own] = with_sea_headings(solved[own], headings, sea="sea" in groups)
     if len(cases) > 1:
@@ -167,7 +168,7 @@ def linearise(
     point = solved[own].result.point
     held = point.system.mooring if moorings else None
     reach = ports.linear_range(held, point.mean, PLATFORM_DOFS)
-    inside = inside_of(solved, reductions, own, groups, reach if held else None, controller)
+    inside = inside_of(solved, reductions, own, groups, reach if held else None, controller, dynamic_lines)
     loads = load_columns(inside, reductions[own].equations)
     load_ports = [Port(name=ports.load_port(n), unit=u, acts={n: 1.0}) for n, u in loads.items()]
     reduced = []

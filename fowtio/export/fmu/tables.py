@@ -45,8 +45,6 @@ class SeaTable:
         The six wave forces, then loads on other bodies and direct terms of channels.
     force : (m, n, l) complex array
         Per metre of amplitude.
-    drag : (m, n, 6) complex array
-        The part of the wave forces that is drag, and so grows with the wave height.
     start : tuple of SeaState
         Seas at the start, at most two, each with height and peak period.
     drift : (k, k, 6) array
@@ -60,7 +58,6 @@ class SeaTable:
     heading: np.ndarray
     columns: tuple[str, ...]
     force: np.ndarray
-    drag: np.ndarray
     start: tuple[SeaState, ...]
     drift: np.ndarray
     drift_band: tuple[float, float]
@@ -86,6 +83,36 @@ class NoiseTable:
     edges: np.ndarray
     factor: np.ndarray
     scale: float
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class MorisonTable:
+    """What the internal sea needs for Morison's drag in the actual flow at the e drag elements.
+
+    The m headings and n frequencies are those of the `SeaTable`.
+
+    Attributes
+    ----------
+    wavenumber : (n,) array
+        [rad/m]
+    profile : (n, e, 2) array
+        Amplitudes of the velocity along the waves and upwards, per metre of amplitude [1/s].
+    exciting : (m, n, 6) complex array
+        The linearised drag that `SeaTable.force` contains.
+    drift : (k, k, 6) array
+        `SeaTable.drift` without the contribution of drag.
+    noise : NoiseTable or None
+        `FmuTables.sea_noise` without that contribution.
+    any_sea : bool
+        False if other forces, such as the drag of lines, hold only near the exported sea.
+    """
+
+    wavenumber: np.ndarray
+    profile: np.ndarray
+    exciting: np.ndarray
+    drift: np.ndarray
+    noise: NoiseTable | None
+    any_sea: bool
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -192,6 +219,7 @@ class FmuTables:
     sea_noise: NoiseTable | None = None
     periodic: PeriodicTable | None = None
     drag: HullDrag | None = None
+    morison: MorisonTable | None = None
     rotor: FmuRotor | None = None
     tension: TensionTable | None = None
     line_drag: tuple[LineDrag, ...] | None = None

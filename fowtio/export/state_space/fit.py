@@ -34,12 +34,16 @@ def fitting_settings(settings: Settings, refinement: int = 1) -> Settings:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class SolvedCase:
-    """A load case as linear equations, with their wave loads and the response of their channels."""
+    """A load case as linear equations, with their wave loads and the response of their channels.
+
+    `widened` is the response that has given the wave loads of further headings, if there are any.
+    """
 
     result: LoadCaseResult
     equations: LinearEquations
     waves: WaveForce
     channels: ChannelResponse
+    widened: Response | None = None
 
     def reduced(self, columns: Mapping[str, int], **options: Any) -> Reduction:
         """Fit the terms that depend on the frequency; see `reduce_equations`."""

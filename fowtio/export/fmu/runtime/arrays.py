@@ -16,10 +16,12 @@ from fowtio.export.fmu.tables import (
     DRIFT_STEP,
     REPEAT_PERIOD,
     SEA_TOP,
+    MorisonTable,
     NoiseTable,
     PeriodicTable,
     SeaTable,
 )
+from model.state_space.exciting_drag import EXCITING_DRAG
 from model.state_space.hull_drag import HullDrag
 from model.state_space.line_drag import LineDrag
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS, WAVE_FORCES
@@ -68,6 +70,7 @@ def model_arrays(d: Description) -> dict:
         ("sea", inside.sea, _sea),
         ("sea_noise", inside.sea_noise, _noise),
         ("drag", inside.drag, _drag),
+        ("morison", inside.morison, _morison),
         ("tension", inside.tension, _tension),
         ("line_drag", inside.line_drag, _line_drag),
         ("periodic", inside.periodic, _periodic),
@@ -138,7 +141,7 @@ def _sea(d: Description, sea: SeaTable) -> dict:
         "omega": sea.omega,
         "column": indices(d.columns, (*sea.columns, "sea_elevation")),
         "force": np.dstack([sea.force, np.ones(sea.force.shape[:2], dtype=complex)]),
-        "drag": sea.drag + 0j,
+        "exciting_drag": _positions(sea.columns, EXCITING_DRAG[:1]),
         "drift": sea.drift + 0j,
         "drift_band": sea.drift_band,
         "drift_step": DRIFT_STEP,
@@ -158,6 +161,17 @@ def _noise(d: Description, table: NoiseTable) -> dict:
 
 def _drag(d: Description, drag: HullDrag) -> dict:
     return vars(drag) | {"column": indices(d.columns, WAVE_FORCES)}
+
+
+def _morison(d: Description, table: MorisonTable) -> dict:
+    arrays = {
+        "wavenumber": table.wavenumber,
+        "profile": table.profile,
+        "exciting": table.exciting,
+        "drift": table.drift + 0j,
+        "any_sea": table.any_sea,
+    }
+    return arrays if table.noise is None else arrays | grouped("noise", _noise(d, table.noise))
 
 
 def _tension(d: Description, table: TensionTable) -> dict:
