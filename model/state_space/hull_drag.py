@@ -31,7 +31,13 @@ from model.dynamics.force import Force, LinearisedForce, LinearTerms
 from model.dynamics.motion import Motion
 from model.frequencies import integration_weights
 from model.hydro.drag.elements import borgman_coefficients, resisted_directions
-from model.hydro.drag.forces import MeanDrag, MorisonDrag, SplashZoneDrag, ThirdOrderDrag, velocity_products
+from model.hydro.drag.forces import (
+    MeanDrag,
+    MorisonDrag,
+    SplashZoneDrag,
+    ThirdOrderDrag,
+    velocity_products,
+)
 from model.hydro.drag.linearisation import DragProblem, relative_covariance
 from model.interpolation import interpolate
 from model.system.response import Response
@@ -83,7 +89,9 @@ class HullDrag:
     height: float
     intensity: NDArray
 
-    def element_forces(self, velocity: NDArray, borgman_square: NDArray | float = 0.0, water: NDArray | float = 0.0) -> NDArray:
+    def element_forces(
+        self, velocity: NDArray, borgman_square: NDArray | float = 0.0, water: NDArray | float = 0.0
+    ) -> NDArray:
         """Return the forces (t, e, 6) that platform velocities (t, 6) add to those at rest.
 
         `borgman_square` (e, 2) is b² [m²/s²]; it is zero in still water. `water` (t, e, 2) is the

@@ -9,7 +9,12 @@
 
 #define FW_SAME 1e-9 /* relative difference of times, steps and weights that is taken for rounding */
 #define FW_WIND_RANGE 0.25 /* of the wind speed, at which the tangent of a quadratic load errs by 6 % of its mean */
-#define FW_SEA_RANGE 1.5   /* factor on the wave height beyond which the exciting drag and the line drag are too far off */
+/* The range of forces that are linearised in the sea of the load case. The drag of the hull is the most sensitive of them. */
+#define FW_HEIGHT_RANGE 1.5      /* factor on the wave height */
+#define FW_HULL_HEIGHT_RANGE 1.2 /* the same for the drag of the hull */
+#define FW_PERIOD_RANGE 1.15     /* factor on the peak period */
+#define FW_HEADING_RANGE 0.35    /* rad */
+#define FW_HIGHEST_CREST 1.25    /* over the significant height: 5 sigma, which one wave in 270,000 exceeds */
 #define FW_SMALL_SPEED 1e-7 /* m/s or rad/s: far below any motion that matters, and far above rounding */
 #define FW_SLOW_SPEED 0.01  /* m/s or rad/s: every oscillation passes through such velocities, so they say nothing of its drag */
 
@@ -17,7 +22,7 @@
 typedef struct {
     double time, stop;
     int stop_defined, phase, warned;
-    int waves_outside, wind_outside; /* they have come through an input, which ends the internal sea or turbulence */
+    int outside[INPUT_ROLES];        /* waves or wind have come through such an input, which ends the internal sea or turbulence */
     int point;                       /* the operating point below the slow wind speed */
     double weight;                   /* of the point above it */
     double step;                     /* length of the last part of a step */
@@ -39,7 +44,7 @@ typedef struct {
     fw_data d;
     int all_points; /* Model Exchange: all operating points are integrated, not only those with weight */
     int short_of_memory;
-    const fw_morison *morison;                 /* NULL unless the drag is that of the actual flow; see fw_choose_drag */
+    const fw_morison *morison;                 /* NULL unless the internal sea gives the wave velocities; see fw_choose_drag */
     fw_values *v;
     size_t size;                               /* of v in bytes */
     double *state, *control, *parameter;       /* in v; state: the modes of all points, then the extra states */
@@ -52,6 +57,7 @@ typedef struct {
     int now_known;
     double *row;                               /* mean + C z now; NaN until it is needed */
     double *work, *shared, *from, *to, *ramp;  /* of the size of the states, the shared states, the inputs twice, and the columns */
+    double *water;                             /* wave velocities in a directional derivative */
     double *zero;                              /* columns */
 } fw_model;
 
@@ -82,6 +88,7 @@ static int fw_build(fw_model *m, const char *resources, const char *token)
     m->now.column = fw_doubles(m, columns), m->end.column = fw_doubles(m, columns);
     m->ramp = fw_doubles(m, columns), m->zero = fw_doubles(m, columns);
     m->row = fw_doubles(m, (size_t)d->rows), m->work = fw_doubles(m, states), m->shared = fw_doubles(m, (size_t)d->shared);
+    m->water = fw_doubles(m, 2 * (size_t)d->drag.elements);
     m->from = fw_doubles(m, inputs), m->to = fw_doubles(m, inputs);
     return !m->file.problem[0];
 }
@@ -157,13 +164,34 @@ static void fw_follow_wind(fw_model *m)
     }
 }
 
+/* One row of mean + C z, between the operating points. */
+static double fw_modal_row(const fw_model *m, int row)
+{
+    double sum = 0.0;
+    int k;
+    for (k = m->v->point; k <= fw_last_point(m); k++) {
+        const fw_modal *p = m->d.point + k;
+        sum += fw_weight(m, k) * (p->mean[row] + fw_dot(p->wide, fw_row_of(p, p->c, row), m->state + p->first, p->states));
+    }
+    return sum;
+}
+
 /* --- sea, turbulence and periodic loads */
 
 static double fw_height(const fw_model *m) { return fw_sea_height(&m->d.sea, m->parameter); }
 
-static int fw_sea_acts(const fw_model *m) { return !m->v->waves_outside && fw_height(m) > 0.0; }
+static int fw_waves_outside(const fw_model *m) { return m->v->outside[INPUT_WAVE] || m->v->outside[INPUT_ELEVATION]; }
+
+static int fw_sea_acts(const fw_model *m) { return !fw_waves_outside(m) && fw_height(m) > 0.0; }
 
 static int fw_drag_is_quadratic(const fw_model *m) { return m->d.drag.elements && fw_parameter(m, P_LINEAR_DRAG) == 0.0; }
+
+static int fw_elevation_gives_flow(const fw_model *m)
+{
+    return m->v->outside[INPUT_ELEVATION] && fw_drag_is_quadratic(m) && m->d.drag.flow_row >= 0;
+}
+
+static int fw_flow_is_known(const fw_model *m) { return m->morison || fw_elevation_gives_flow(m); }
 
 /* Whether the parameters of the seas are those of the load case. Importers may round them to single precision. */
 static int fw_sea_is_exported(const fw_model *m)
@@ -192,7 +220,7 @@ static void fw_choose_drag(fw_model *m)
 static int fw_intensities(const fw_model *m, double *gain)
 {
     const int k = m->d.variables.named[P_INTENSITY];
-    gain[0] = k < 0 || (m->v->wind_outside && m->parameter[k] == m->d.variables.start[k]) ? 0.0 : m->parameter[k];
+    gain[0] = k < 0 || (m->v->outside[INPUT_WIND] && m->parameter[k] == m->d.variables.start[k]) ? 0.0 : m->parameter[k];
     gain[1] = gain[0] + fw_parameter(m, P_GRADIENT);
     return m->d.turbulence && (gain[0] != 0.0 || gain[1] != 0.0);
 }
@@ -234,6 +262,15 @@ static void fw_add_waves(fw_model *m)
     if (ratio > 0.0) fw_add_noise(m, &m->sea_noise, noise, one, m->parameter[s->seed], 1, ratio * ratio);
 }
 
+/* Take the linearised drag out of the forces of the elevation inputs, and give their wave velocities. */
+static void fw_add_elevation_flow(fw_model *m)
+{
+    const fw_drag *g = &m->d.drag;
+    int i;
+    for (i = 0; i < 6; i++) m->signal[g->column[i]] -= fw_modal_row(m, g->flow_row + i);
+    for (i = 0; i < 2 * g->elements; i++) m->signal[m->d.columns + i] = fw_modal_row(m, g->flow_row + 6 + i);
+}
+
 /* Add the harmonics of the azimuth. */
 static void fw_add_periodic(fw_model *m)
 {
@@ -251,7 +288,7 @@ static void fw_add_periodic(fw_model *m)
 }
 
 /* What sea, turbulence and periodic loads add to the columns. It is computed once for each time, and so in a step from the predicted
-   azimuth and slow wind speed. The turbulence is that of the nearest operating point. */
+   azimuth, slow wind speed and wave filters. The turbulence is that of the nearest operating point. */
 static const double *fw_signal(fw_model *m, double t)
 {
     const fw_data *d = &m->d;
@@ -261,6 +298,7 @@ static const double *fw_signal(fw_model *m, double t)
     m->v->signal_time = t;
     memset(m->signal, 0, fw_signals(m) * sizeof *m->signal);
     if (fw_sea_acts(m)) fw_add_waves(m);
+    if (fw_elevation_gives_flow(m)) fw_add_elevation_flow(m);
     if (fw_intensities(m, gain))
         fw_add_noise(m, m->turbulence + k, d->turbulence + k, gain, fw_parameter(m, P_WIND_SEED), 2, fw_slow_wind(m) / d->turbulence[k].scale);
     fw_add_periodic(m);
@@ -272,11 +310,11 @@ static const double *fw_signal(fw_model *m, double t)
 /* The wave height over that of the load case. If either is unknown, waves from outside are taken for those of the load case. */
 static double fw_relative_height(const fw_model *m)
 {
-    return m->d.sea.seas && m->d.drag.height > 0.0 ? fw_height(m) / m->d.drag.height : (double)m->v->waves_outside;
+    return m->d.sea.seas && m->d.drag.height > 0.0 ? fw_height(m) / m->d.drag.height : (double)fw_waves_outside(m);
 }
 
-/* The force (6) that quadratic drag has beyond the damping in the modes, at platform velocities (6). */
-static void fw_drag_force(const fw_model *m, const double *velocity, double *force)
+/* The force (6) that quadratic drag has beyond the damping in the modes, at platform velocities (6) and wave velocities. */
+static void fw_drag_force(const fw_model *m, const double *velocity, const double *water, double *force)
 {
     const fw_drag *g = &m->d.drag;
     const double waves = fw_relative_height(m);
@@ -285,30 +323,35 @@ static void fw_drag_force(const fw_model *m, const double *velocity, double *for
     fw_intensities(m, intensity);
     memset(force, 0, 6 * sizeof *force);
     for (k = m->v->point; k <= fw_last_point(m); k++) {
-        if (m->morison) fw_prepare_drag(g, k, 0.0, 0.0); /* no velocity is left to average over */
+        if (fw_flow_is_known(m)) fw_prepare_drag(g, k, 0.0, 0.0); /* no velocity is left to average over */
         else fw_prepare_drag(g, k, waves, g->intensity[k] > 0.0 ? intensity[0] / g->intensity[k] : 0.0);
-        fw_add_point_drag(g, k, fw_weight(m, k), velocity, m->signal + m->d.columns, force);
+        fw_add_point_drag(g, k, fw_weight(m, k), velocity, water, force);
     }
 }
 
-static void fw_add_drag(const fw_model *m, const double *velocity, double gain, double *column)
+static void fw_add_drag(const fw_model *m, const double *velocity, const double *water, double gain, double *column)
 {
     double force[6];
     int i;
     if (!fw_drag_is_quadratic(m)) return;
-    fw_drag_force(m, velocity, force);
+    fw_drag_force(m, velocity, water, force);
     for (i = 0; i < 6; i++) column[m->d.drag.column[i]] += gain * force[i];
 }
 
-/* Add the derivative of the present drag along a change (6) of the velocities, by central differences. */
-static void fw_add_drag_change(const fw_model *m, const double *change, double *column)
+/* Add the derivative of the present drag along a change (6) of the velocities and one of all rows, by central differences. */
+static void fw_add_drag_change(fw_model *m, const double *change, const double *row_change, double *column)
 {
-    const double size = sqrt(fw_dot6(change, change));
-    double velocity[6];
+    const fw_drag *g = &m->d.drag;
+    const double *flow_change = fw_elevation_gives_flow(m) ? row_change + g->flow_row : NULL;
+    double size = sqrt(fw_dot6(change, change)), velocity[6];
     int sign, i;
+    for (i = 0; i < 6 && flow_change; i++) column[g->column[i]] -= flow_change[i];
+    for (i = 0; i < 2 * g->elements && flow_change; i++) size = fmax(size, fabs(flow_change[6 + i]));
     for (sign = -1; sign <= 1 && size > 0.0; sign += 2) {
-        for (i = 0; i < 6; i++) velocity[i] = m->now.sensed[SENSED_DRAG + i] + sign * FW_SMALL_SPEED * change[i] / size;
-        fw_add_drag(m, velocity, sign * size / (2.0 * FW_SMALL_SPEED), column);
+        const double step = sign * FW_SMALL_SPEED / size;
+        for (i = 0; i < 6; i++) velocity[i] = m->now.sensed[SENSED_DRAG + i] + step * change[i];
+        for (i = 0; i < 2 * g->elements; i++) m->water[i] = m->signal[m->d.columns + i] + (flow_change ? step * flow_change[6 + i] : 0.0);
+        fw_add_drag(m, velocity, m->water, 0.5 / step, column);
     }
 }
 
@@ -394,19 +437,7 @@ static void fw_react(const fw_model *m, fw_moment *p)
 {
     if (m->d.has_rotor) fw_turn_rotor(m, p);
     else if (m->d.periodic.speed) p->rate[X_AZIMUTH] = fw_scheduled(m, m->d.periodic.speed, 0);
-    fw_add_drag(m, p->sensed + SENSED_DRAG, 1.0, p->column);
-}
-
-/* One row of mean + C z, between the operating points. */
-static double fw_modal_row(const fw_model *m, int row)
-{
-    double sum = 0.0;
-    int k;
-    for (k = m->v->point; k <= fw_last_point(m); k++) {
-        const fw_modal *p = m->d.point + k;
-        sum += fw_weight(m, k) * (p->mean[row] + fw_dot(p->wide, fw_row_of(p, p->c, row), m->state + p->first, p->states));
-    }
-    return sum;
+    fw_add_drag(m, p->sensed + SENSED_DRAG, m->signal + m->d.columns, 1.0, p->column);
 }
 
 /* Number of the sensed rows that have an effect. */
@@ -563,24 +594,44 @@ static int fw_linear_drag_fails(fw_model *m)
     for (i = 0; i < 6; i++) velocity[i] = m->d.sensor[SENSED_DRAG + i] < 0 ? 0.0 : fw_row(m, m->d.sensor[SENSED_DRAG + i]);
     if (fw_dot6(velocity, velocity) < FW_SLOW_SPEED * FW_SLOW_SPEED) return 0;
     for (i = 0; i < 6; i++) linear += velocity[i] * fw_dot6(damping + 6 * i, velocity);
-    fw_drag_force(m, velocity, force);
+    fw_drag_force(m, velocity, m->signal + m->d.columns, force);
     quadratic = linear - fw_dot6(force, velocity) + fw_dot6(m->d.drag.point[m->v->point].mean, velocity);
     return quadratic > 2.0 * linear || 2.0 * quadratic < linear;
+}
+
+static int fw_beyond_factor(double a, double b, double factor) { return a > factor * b || b > factor * a; }
+
+/* Whether the waves are far from those of the load case, by the parameters of the seas or by a crest of an elevation input. */
+static int fw_waves_differ(const fw_model *m, double height_range)
+{
+    const fw_data *d = &m->d;
+    int k;
+    for (k = 0; k < d->variables.inputs && d->drag.elements; k++)
+        if (d->variables.input_role[k] == INPUT_ELEVATION && fabs(m->input[k]) > FW_HIGHEST_CREST * d->drag.height) return 1;
+    for (k = 0; k < d->sea.seas && fw_height(m) > 0.0; k++) {
+        const double *sea = m->parameter + d->sea.first[k], *exported = d->variables.start + d->sea.first[k];
+        if (fw_beyond_factor(sea[SEA_HS], exported[SEA_HS], height_range)) return 1;
+        if (sea[SEA_HS] == 0.0) continue;
+        if (fw_beyond_factor(sea[SEA_TP], exported[SEA_TP], FW_PERIOD_RANGE)) return 1;
+        if (cos(sea[SEA_HEADING] - exported[SEA_HEADING]) < cos(FW_HEADING_RANGE)) return 1;
+    }
+    return 0;
 }
 
 /* What lies outside the range that the model was made for; NULL: nothing. The rows must be those of now. */
 static const char *fw_outside(fw_model *m)
 {
     const fw_data *d = &m->d;
-    const double height = fw_height(m);
     int k;
     if (d->points > 1 && (fw_slow_wind(m) < d->wind_speed[0] - 0.5 || fw_slow_wind(m) > d->wind_speed[d->points - 1] + 0.5))
         return "The wind lies outside the operating points of the study.";
     if (d->points == 1 && d->wind_column >= 0
         && fabs(m->now.column[d->wind_column] - m->signal[d->wind_column] - d->wind_speed[0]) > FW_WIND_RANGE * d->wind_speed[0])
         return "The wind speed differs by more than a quarter from that of the only operating point.";
-    if (d->drag.elements && height > 0.0 && (height > FW_SEA_RANGE * d->drag.height || FW_SEA_RANGE * height < d->drag.height))
-        return "The wave height differs by more than a factor of 1.5 from that in which the drag forces are linearised.";
+    if (d->drag.elements && !fw_flow_is_known(m) && fw_waves_differ(m, FW_HULL_HEIGHT_RANGE))
+        return "The waves differ too much from those in which the drag of the hull is linearised; export a load case with such waves.";
+    if (!d->any_sea && fw_waves_differ(m, FW_HEIGHT_RANGE))
+        return "The waves differ too much from those in which line drag or other forces are linearised; export a load case with such waves.";
     if (d->drag.elements && !fw_drag_is_quadratic(m) && fw_linear_drag_fails(m))
         return "The linear drag of the hull is wrong by more than a factor of 2 in this motion; set Settings.LinearDrag to 0.";
     for (k = 0; k < d->reaches; k++)
@@ -736,7 +787,7 @@ static void fw_change(fw_model *m, const double *state, const double *input, dou
     for (k = 0; k < 2 && d->tension.count; k++) offset[k] = output[d->tension.offset[k]];
     memset(column, 0, (size_t)d->columns * sizeof *column);
     for (k = 0; k < d->variables.inputs; k++) column[d->variables.input_column[k]] += input[k];
-    fw_add_drag_change(m, sensed + SENSED_DRAG, column);
+    fw_add_drag_change(m, sensed + SENSED_DRAG, output, column);
     for (k = 0; k < d->rows; k++) output[k] += fw_direct(p, k, column, m->zero);
     for (k = 0; k < d->tension.count; k++) output[d->tension.row[k]] += fw_spline_tension(m, k, offset);
     for (k = 0; k < d->line_drag.count; k++) output[d->line_drag.row[k]] += fw_line_drag_tension(m, k, output);

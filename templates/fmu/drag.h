@@ -20,13 +20,14 @@ typedef struct {
 
 typedef struct {
     int elements;
+    int flow_row; /* the first of the rows of model/state_space/wave_flow.py, or -1 */
     const int *column;
     const double *position, *direction, *motion, *force, *current, *one_sided, *squares, *damping, *mean, *intensity; /* see HullDrag */
     double height;
     fw_drag_point *point;
 } fw_drag;
 
-static void fw_load_drag(fw_file *f, int columns, int points, fw_drag *g)
+static void fw_load_drag(fw_file *f, int columns, int rows, int points, fw_drag *g)
 {
     int k;
     g->elements = fw_length(f, "drag.motion", 0, 1);
@@ -42,6 +43,8 @@ static void fw_load_drag(fw_file *f, int columns, int points, fw_drag *g)
     g->intensity = fw_array(f, "drag.intensity", 1, points);
     g->height = fw_real(f, "drag.height");
     g->column = fw_indices(f, "drag.column", 6, 0, columns);
+    g->flow_row = fw_index(f, "drag.flow_row", -1, rows);
+    if (g->flow_row >= 0 && g->flow_row + 6 + 2 * g->elements > rows) fw_fail(f, "it lacks rows of the wave velocities");
     g->point = fw_allocate(f, (size_t)points, sizeof *g->point);
     for (k = 0; k < points && !f->problem[0]; k++) {
         g->point[k].waves = NAN;

@@ -222,9 +222,9 @@ static int fw_may_set(fw_instance *s, uint32_t vr, double value)
 static int fw_set_input(fw_model *m, int k, double value)
 {
     const int role = m->d.variables.input_role[k];
-    int *outside = role == INPUT_WAVE ? &m->v->waves_outside : role == INPUT_WIND ? &m->v->wind_outside : NULL;
+    int *outside = role == INPUT_PLAIN || role == INPUT_CONTROL ? NULL : m->v->outside + role;
     /* Importers give 0 to an unconnected input. It means calm air only after another wind has come from outside. */
-    if (role == INPUT_WIND && value == 0.0 && !m->v->wind_outside) value = m->d.variables.input_start[k];
+    if (role == INPUT_WIND && value == 0.0 && !*outside) value = m->d.variables.input_start[k];
     m->input[k] = value;
     m->given[k] = 1.0;
     if (!outside || *outside || value == m->d.variables.input_start[k]) return 0;

@@ -10,7 +10,7 @@
 #define FW_MAX_POINTS 1000
 
 enum { V_TIME, V_INPUT, V_PARAMETER, V_INTEGER, V_CONSTANT, V_OUTPUT, V_STATE, V_DERIVATIVE, V_KINDS };
-enum { INPUT_PLAIN, INPUT_WAVE, INPUT_WIND, INPUT_CONTROL, INPUT_ROLES };
+enum { INPUT_PLAIN, INPUT_WAVE, INPUT_WIND, INPUT_CONTROL, INPUT_ELEVATION, INPUT_ROLES };
 /* Rows that the nonlinear parts read within a step. They have no direct term. */
 enum { SENSED_WIND, SENSED_VELOCITY, SENSED_PITCH_RATE, SENSED_SLIP, SENSED_DRAG, SENSORS = SENSED_DRAG + 6 };
 /* States after the modes of all points. */
@@ -48,7 +48,7 @@ typedef struct {
     int points, columns, rows, shared, linear, has_rotor;
     size_t modes, extras;
     const int *extra, *sensor; /* positions of X_... after the modes, and rows of SENSED_...; -1 for one that is missing */
-    int wind_column, range_column, measured_input, reaches;
+    int wind_column, range_column, measured_input, reaches, any_sea;
     double part, period, wind_memory;
     const double *wind_speed, *column_start, *wind_filter, *reach; /* wind_filter: (3, points) */
     const int *deviation;
@@ -176,7 +176,7 @@ static int fw_load(fw_file *f, fw_data *d)
     fw_load_wind(f, d);
     if (fw_find_record(f, "sea.force")) fw_load_sea(f, d->columns, d->variables.parameters, &d->sea);
     if (fw_find_record(f, "sea_noise.factor")) fw_load_noise(f, "sea_noise", d->columns, &d->sea_noise);
-    if (fw_find_record(f, "drag.motion")) fw_load_drag(f, d->columns, d->points, &d->drag);
+    if (fw_find_record(f, "drag.motion")) fw_load_drag(f, d->columns, d->rows, d->points, &d->drag);
     if (fw_find_record(f, "morison.profile")) fw_load_morison(f, d->columns, &d->sea, &d->drag, &d->morison);
     if (fw_find_record(f, "tension.table")) fw_load_tension(f, d->rows, &d->tension);
     if (fw_find_record(f, "line_drag.growth")) fw_load_line_drag(f, d, &d->line_drag);
@@ -186,6 +186,7 @@ static int fw_load(fw_file *f, fw_data *d)
     if (d->has_rotor && fw_find_record(f, "blade.row")) fw_load_blade(f, d->rows, &d->blade);
     if (d->has_rotor && fw_find_record(f, "control.start")) fw_load_controller(f, d->columns, d->points, &d->controller);
     d->range_column = fw_index(f, "range.column", -1, d->columns);
+    d->any_sea = fw_index(f, "range.any_sea", 0, 2);
     d->reaches = fw_length(f, "range.reach", 0, 0);
     d->reach = fw_array(f, "range.reach", 1, d->reaches);
     d->deviation = fw_indices(f, "range.deviation", d->reaches, 0, d->rows);

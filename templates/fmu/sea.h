@@ -44,7 +44,6 @@ typedef struct {
     const fw_drag *drag;
     const double *wavenumber, *profile, *exciting, *drift;
     fw_noise noise;
-    int any_sea;
     int columns, *column; /* those of the sea, then the wave velocities, which follow all columns of the model */
 } fw_morison;
 
@@ -56,7 +55,6 @@ static void fw_load_morison(fw_file *f, int columns, const fw_sea *s, const fw_d
     w->profile = fw_array(f, "morison.profile", 3, s->frequencies, g->elements, 2);
     w->exciting = fw_array(f, "morison.exciting", 4, s->headings, s->frequencies, 6, 2);
     w->drift = fw_array(f, "morison.drift", 4, s->drifts, s->drifts, 6, 2);
-    w->any_sea = fw_index(f, "morison.any_sea", 0, 2);
     if (fw_find_record(f, "morison.noise.factor")) fw_load_noise(f, "morison.noise", columns, &w->noise);
     w->columns = s->columns + 2 * g->elements;
     w->column = fw_allocate(f, (size_t)w->columns, sizeof *w->column);

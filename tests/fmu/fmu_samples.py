@@ -89,12 +89,15 @@ NOISE_SCALE, INTENSITY = 2.0, 0.1
 HARMONIC, ROTOR_SPEED = 3.0 - 4.0j, 1.2  # of Small at three times the rotor speed [rad/s]
 _ALONG_X = np.eye(1, 12).reshape(1, 2, 6)
 PLATE = HullDrag(  # one element with K = 1 kg/m, at two operating points
+    position=np.zeros((1, 3)),
+    direction=_ALONG_X[..., :3],
     motion=_ALONG_X,
     force=_ALONG_X,
     current=np.zeros((1, 2)),
     one_sided=np.zeros(1),
     squares=np.zeros((2, 1, 3, 2)),
     damping=np.zeros((2, 6, 6)),
+    mean=np.zeros((2, 6)),
     height=1.0,
     intensity=np.zeros(2),
 )
@@ -154,7 +157,6 @@ def scheduled(rotor: FmuRotor | None = None) -> Description:
             heading=np.array([0.0, 2 * np.pi]),
             columns=WAVE_FORCES,
             force=np.ones((2, 2, 6), dtype=complex),
-            drag=np.ones((2, 2, 6), dtype=complex),
             start=(calm, calm),
             drift=np.ones((20, 20, 6), dtype=complex),
             drift_band=(0.0, 0.01),

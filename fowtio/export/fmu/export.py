@@ -39,6 +39,7 @@ from model.describe import brief_repr
 from model.state_space.equations import WINDS, froude_factor
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS
 from model.state_space.tension_table import OFFSETS
+from model.state_space.wave_flow import flow_rows
 from model.state_space.wind_filter import rotor_gain
 from model.turbine.structure.channels import CYCLIC_ROWS
 
@@ -284,6 +285,7 @@ def _describe(
         {*linearised.groups, "point"},
     )
     filters = inside.line_drag[0].rows if inside.line_drag else ()
+    flow = flow_rows(inside.drag) if inside.drag else ()
     return describe(
         *linearised.spaces,
         identifier=re.sub(r"\W|^(?=\d)", "_", path.stem),
@@ -293,7 +295,15 @@ def _describe(
         reach=linearised.reach,
         inside=inside,
         inputs=[name for name in linearised.spaces[0].inputs if _group(name) in outside],
-        hidden=(*DEVIATIONS, *DRAG_VELOCITIES, *SENSED_ROWS, *OFFSETS, *CYCLIC_ROWS, *filters),
+        hidden=(
+            *DEVIATIONS,
+            *DRAG_VELOCITIES,
+            *SENSED_ROWS,
+            *OFFSETS,
+            *CYCLIC_ROWS,
+            *filters,
+            *flow,
+        ),
         model_exchange=model_exchange
         and not inside.controlled,  # a controller has steps of its own
         part=longest_part(linearised.point),

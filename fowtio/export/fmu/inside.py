@@ -132,14 +132,21 @@ def inside_of(
         sea=sea,
         sea_noise=_sea_noise(result) if sea else None,
         drag=drag,
-        morison=_morison(solved[own], sea, drag, dynamic_lines) if sea and drag else None,
+        morison=_morison(solved[own], sea, drag) if sea and drag else None,
         turbulence=_turbulence(solved, reductions, own) if "turbulence" in groups else None,
         periodic=_periodic(solved),
         rotor=rotor,
         tension=None if reach is None else _tensions(points, own, reach),
         line_drag=tuple(map(_line_drag, solved)) if result.response.lines is not None else None,
         wind_filter=measured,
+        any_sea=not (dynamic_lines or _has_forces_of_its_sea(result)),
     )
+
+
+def _has_forces_of_its_sea(result: LoadCaseResult) -> bool:
+    """Return whether the hull has forces that the FMU knows only for the sea of the load case."""
+    system, model = result.point.system, result.model
+    return bool(system.drag.cutoff.any() or system.hull or model.forces or model.sum_forces)
 
 
 def load_columns(inside: FmuTables, equations: LinearEquations) -> dict[str, str]:
@@ -226,18 +233,22 @@ def _sea(solved: SolvedCase) -> SeaTable:
     )
 
 
-def _morison(
-    solved: SolvedCase, sea: SeaTable, drag: HullDrag, dynamic_lines: bool
-) -> MorisonTable | None:
+def hull_exciting_drag(solved: SolvedCase) -> np.ndarray:
+    """Return the part (m, n, 6) of the wave loads that is the linearised drag of `drag_of`."""
+    drag = platform_drag(solved.result.point.system)
+    in_load_case = exciting_drag(drag, solved.result.response)
+    if solved.widened is None:
+        return in_load_case
+    return np.vstack([in_load_case, exciting_drag(drag, solved.widened)[len(in_load_case) :]])
+
+
+def _morison(solved: SolvedCase, sea: SeaTable, drag: HullDrag) -> MorisonTable | None:
     """Table for drag in the actual flow; None if the FMU lacks the kinematics of the model."""
     result, system = solved.result, solved.result.point.system
     model, hydro = result.model, system.hydro
     if not follows_water(model.options.drag_model) or system.surface_drag or any(system.doppler):
         return None
-    members = platform_drag(system)
-    exciting = exciting_drag(members, result.response)
-    if solved.widened is not None:
-        exciting = np.vstack([exciting, exciting_drag(members, solved.widened)[len(exciting) :]])
+    exciting = hull_exciting_drag(solved)
     columns = separation(sea.heading, solved.waves.heading).argmin(axis=1)
     k = wavenumber(sea.omega, hydro.depth, hydro.gravity)
     sum_forces = batch_excitation(result.point, [result.case], result.omega, [model.sum_forces])
@@ -248,13 +259,6 @@ def _morison(
         exciting=interpolate(sea.omega, result.omega, exciting[columns], 1),
         drift=drift_table(result.drift, result.case.sea.heading),
         noise=None if spectra is None else _force_noise(result, spectra[0]),
-        any_sea=not (
-            dynamic_lines
-            or system.drag.cutoff.any()
-            or system.hull
-            or model.forces
-            or model.sum_forces
-        ),
     )
 
 

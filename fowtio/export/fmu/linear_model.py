@@ -15,7 +15,7 @@ from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints, as
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
 from fowtio.export.fmu.description import GROUPS
-from fowtio.export.fmu.inside import inside_of, load_columns, with_sea_headings
+from fowtio.export.fmu.inside import hull_exciting_drag, inside_of, load_columns, with_sea_headings
 from fowtio.export.fmu.omissions import has_waves
 from fowtio.export.fmu.tables import FmuTables
 from fowtio.export.state_space.fit import (
@@ -29,6 +29,7 @@ from fowtio.export.state_space.loops import operates
 from fowtio.results.checks import assembly_alerts, require_stable
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
+from model.hydro.drag.linearisation import follows_water
 from model.loads.channels import LinearOutputs, join_outputs
 from model.loads.sections import anchor_tensions
 from model.state_space import ports
@@ -43,6 +44,7 @@ from model.state_space.exciting_drag import (
 from model.state_space.ports import DEVIATIONS, WAVE_FORCES, ConnectionPoint, Port
 from model.state_space.reduction import Reduction
 from model.state_space.state_space import StateSpace, reduce_balanced
+from model.state_space.wave_flow import fit_flow, with_flow
 from model.system.assemble import to_platform
 
 
@@ -168,7 +170,9 @@ def linearise(
     point = solved[own].result.point
     held = point.system.mooring if moorings else None
     reach = ports.linear_range(held, point.mean, PLATFORM_DOFS)
-    inside = inside_of(solved, reductions, own, groups, reach if held else None, controller, dynamic_lines)
+    inside = inside_of(
+        solved, reductions, own, groups, reach if held else None, controller, dynamic_lines
+    )
     loads = load_columns(inside, reductions[own].equations)
     load_ports = [Port(name=ports.load_port(n), unit=u, acts={n: 1.0}) for n, u in loads.items()]
     reduced = []
@@ -181,6 +185,10 @@ def linearise(
     spaces = [
         _with_moorings(linear[k], solved[k].result, point, inside, k) for k in range(len(cases))
     ]
+    has_wave_filters = "elevation" in groups and order is None  # a reduction mixes their states
+    if has_wave_filters and inside.drag and follows_water(assembly.model.options.drag_model):
+        flow = fit_flow(reductions[own], columns, inside.drag, hull_exciting_drag(solved[own]))
+        spaces = [with_flow(spaces[k], inside.drag, flow, growth[k]) for k in range(len(cases))]
     return Linearised(
         solved=tuple(solved),
         own=own,

@@ -103,8 +103,6 @@ class MorisonTable:
         `SeaTable.drift` without the contribution of drag.
     noise : NoiseTable or None
         `FmuTables.sea_noise` without that contribution.
-    any_sea : bool
-        False if other forces, such as the drag of lines, hold only near the exported sea.
     """
 
     wavenumber: np.ndarray
@@ -112,7 +110,6 @@ class MorisonTable:
     exciting: np.ndarray
     drift: np.ndarray
     noise: NoiseTable | None
-    any_sea: bool
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -212,6 +209,8 @@ class FmuTables:
     wind_filter : (k, 3) array
         Time constants of `model.state_space.wind_filter` at each operating point [s]. The FMU
         then takes the wind measured at the hub.
+    any_sea : bool
+        False if forces beside `drag`, such as the drag of lines, hold only near the exported sea.
     """
 
     sea: SeaTable | None = None
@@ -224,6 +223,7 @@ class FmuTables:
     tension: TensionTable | None = None
     line_drag: tuple[LineDrag, ...] | None = None
     wind_filter: np.ndarray | None = None
+    any_sea: bool = True
 
     @property
     def controlled(self) -> bool:

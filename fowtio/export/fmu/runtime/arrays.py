@@ -27,6 +27,7 @@ from model.state_space.line_drag import LineDrag
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS, WAVE_FORCES
 from model.state_space.state_space import ModalForm
 from model.state_space.tension_table import OFFSETS, TensionTable
+from model.state_space.wave_flow import flow_rows
 
 # The order of these names is that of the enumerations in model.h.
 KINDS = ("time", "input", "parameter", "integer", "constant", "output", "state", "derivative")
@@ -40,7 +41,7 @@ NAMED_PARAMETERS = (
     "Rotor.PeriodicLoads",
     "Settings.LinearDrag",
 )
-PLAIN_INPUT, WAVE_INPUT, WIND_INPUT, CONTROL_INPUT = range(4)
+PLAIN_INPUT, WAVE_INPUT, WIND_INPUT, CONTROL_INPUT, ELEVATION_INPUT = range(5)
 UNBOUNDED = 1e300
 DATA_FILE = "resources/model.bin"
 MAGIC = b"fowtio\0\1"  # the last byte is the version of the format
@@ -60,6 +61,7 @@ def model_arrays(d: Description) -> dict:
         "part": d.part,
         "period": REPEAT_PERIOD,
         "range.column": _positions(d.columns, ["in_range"]),
+        "range.any_sea": inside.any_sea,
         "range.reach": [] if d.reach is None else np.minimum(d.reach, UNBOUNDED),
         "range.deviation": [d.rows.index(name) for name in DEVIATIONS if limited],
     }
@@ -114,6 +116,8 @@ def _variables(d: Description) -> dict:
 
 
 def _role(name: str, column: str) -> int:
+    if name.startswith("Wave.Elevation"):
+        return ELEVATION_INPUT
     if name.startswith("Wave."):
         return WAVE_INPUT
     if column in ("wind", MEASURED_WIND):
@@ -160,7 +164,10 @@ def _noise(d: Description, table: NoiseTable) -> dict:
 
 
 def _drag(d: Description, drag: HullDrag) -> dict:
-    return vars(drag) | {"column": indices(d.columns, WAVE_FORCES)}
+    return vars(drag) | {
+        "column": indices(d.columns, WAVE_FORCES),
+        "flow_row": _positions(d.rows, flow_rows(drag)[:1]),
+    }
 
 
 def _morison(d: Description, table: MorisonTable) -> dict:
@@ -169,7 +176,6 @@ def _morison(d: Description, table: MorisonTable) -> dict:
         "profile": table.profile,
         "exciting": table.exciting,
         "drift": table.drift + 0j,
-        "any_sea": table.any_sea,
     }
     return arrays if table.noise is None else arrays | grouped("noise", _noise(d, table.noise))
 

@@ -1,0 +1,91 @@
+"""The velocity of the water at the drag elements, from the states of the wave filters.
+
+A wave filter remembers the elevation around the present time. The water velocities are linear in
+that elevation, as the wave forces are, so they are fitted as further outputs of the same states.
+So is the linearised drag in the wave forces, which Morison's drag of the actual flow replaces.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.environment.airy import doppler_shifted, wave_kinematics, wavenumber
+from model.interpolation import interpolate
+from model.state_space.hull_drag import HullDrag
+from model.state_space.lead_time import broad_spectrum
+from model.state_space.rational import frequency_response
+from model.state_space.reduction import Reduction
+from model.state_space.state_space import StateSpace
+from model.system.assemble import System
+
+_FREQUENCIES = 2000  # many times the number of states, so that no pole falls between them
+_NOISE = 1e-3  # of the broad spectrum, at all frequencies; it keeps the gain small beside the seas
+_RANK = 1e-6  # weaker combinations of the states would amplify the errors of an integrator
+
+
+def flow_rows(drag: HullDrag) -> tuple[str, ...]:
+    """Return the names of the 6 linearised drag forces and of the 2 e water velocities."""
+    return tuple(f"wave_flow_{k}" for k in range(6 + 2 * len(drag.motion)))
+
+
+def fit_flow(
+    reduction: Reduction, columns: Mapping[str, int], drag: HullDrag, exciting: NDArray
+) -> NDArray:
+    """Return the `flow_rows` (6 + 2 e, r) per unit of the r states of all wave filters.
+
+    Parameters
+    ----------
+    columns : mapping of str to int
+        Index among the m headings of the wave loads, by the name of each elevation input.
+    exciting : (m, n, 6) complex array
+        The linearised drag in these loads [N/m, N m/m].
+    """
+    equations, waves = reduction.equations, reduction.waves
+    omega = np.linspace(0.0, 2 * equations.band[1], _FREQUENCIES + 1)[1:]
+    weight = np.sqrt(broad_spectrum(equations, omega) + _NOISE)[:, None]
+    coefficients = []
+    for name, fit in reduction.excitation.items():
+        force = interpolate(omega, waves.omega, exciting[columns[name]])
+        velocity = _water_velocity(equations.system, drag, omega, waves.heading[columns[name]])
+        delay = np.exp(-1j * omega * fit.shift) * (omega <= equations.band[1])
+        target = np.hstack([force, velocity]) * delay[:, None]
+        states = frequency_response(fit.a, fit.b[:, None], np.eye(len(fit.a)), omega)[..., 0]
+        coefficients.append(_real_least_squares(weight * states, weight * target))
+    return np.vstack(coefficients).T
+
+
+def with_flow(space: StateSpace, drag: HullDrag, flow: NDArray, growth: NDArray) -> StateSpace:
+    """Append the rows of `fit_flow` to a state space whose exciting drag has a growth (6,)."""
+    filter_states = space.shared[len(space.shared) - flow.shape[1] :]
+    rows = flow @ filter_states
+    rows[:6] *= 1 + growth[:, None]
+    units = ["N"] * 3 + ["N m"] * 3 + ["m/s"] * (len(rows) - 6)
+    return replace(
+        space,
+        c=np.vstack([space.c, rows]),
+        d=np.pad(space.d, ((0, len(rows)), (0, 0))),
+        mean=np.pad(space.mean, (0, len(rows))),
+        outputs=(*space.outputs, *flow_rows(drag)),
+        output_units=(*space.output_units, *units),
+    )
+
+
+def _water_velocity(system: System, drag: HullDrag, omega: NDArray, heading: float) -> NDArray:
+    """Return the velocities (n, 2 e) along the directions of the elements in unit waves [1/s]."""
+    depth, gravity = system.hydro.depth, system.hydro.gravity
+    intrinsic = doppler_shifted(omega, heading, system.doppler, depth, gravity)
+    k = wavenumber(intrinsic, depth, gravity)
+    velocity = wave_kinematics(intrinsic, k, depth, drag.position, heading).velocity
+    return np.einsum("eai,eni->nea", drag.direction, velocity).reshape(len(omega), -1)
+
+
+def _real_least_squares(basis: NDArray, target: NDArray) -> NDArray:
+    """Return the real x (r, l) that minimises |basis (n, r) x - target (n, l)|."""
+    size = np.linalg.norm(basis, axis=0)
+    matrix = np.vstack([basis.real, basis.imag]) / size
+    solution = np.linalg.lstsq(matrix, np.vstack([target.real, target.imag]), rcond=_RANK)[0]
+    return solution / size[:, None]
