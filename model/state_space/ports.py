@@ -35,6 +35,7 @@ SENSED_ROWS = ("sensed_wind", "sensed_velocity", "sensed_pitch_rate", "sensed_sl
 SENSED_BLEND = "sensed_wind_blend"
 """Input: the first of them, from which a nonlinear rotor has computed its thrust."""
 
+_LINEAR_HEAVE = 10.0  # m: a usual freeboard; the coefficients do not tell the actual one
 _LINEAR_ANGLE = np.radians(15.0)  # the cosine then differs from 1 by 3 %
 _LINEAR_FORCE = 0.25  # largest difference of a mooring force from the linear one, over its change
 _ON_TOWER = 5.0  # m from the tower's axis, above its base: a point there moves with the tower
@@ -141,16 +142,23 @@ def with_thrust_slope(space: StateSpace, tangent: Block) -> StateSpace:
     )
 
 
-def linear_range(mooring: MooringSystem | None, mean: MeanPosition, dofs: Sequence[str]) -> NDArray:
+def linear_range(
+    mooring: MooringSystem | None,
+    mean: MeanPosition,
+    dofs: Sequence[str],
+    length_scale: float = 1.0,
+) -> NDArray:
     """Return the deviations (q) from a mean position within which the model is nearly linear.
 
     Rotations of 15 deg; horizontal offsets at which the moorings' force differs by a quarter of its
-    change from the linear one; other translations are not limited.
+    change from the linear one; a heave of 10 m times `length_scale`, which is 1 at full scale.
     """
     out = np.full(len(dofs), np.inf)
     for k, dof in enumerate(dofs):
         if dof in PLATFORM_DOFS[3:]:
             out[k] = _LINEAR_ANGLE
+        elif dof == "heave":
+            out[k] = _LINEAR_HEAVE * length_scale
         elif dof in PLATFORM_DOFS[:2] and mooring is not None and mean.mooring is not None:
             axis, steps = PLATFORM_DOFS.index(dof), np.arange(1.0, 61.0)
             way = np.concatenate([steps, -steps])

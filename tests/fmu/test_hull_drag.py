@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import numpy as np
+import pandas as pd
 import pytest
 from fmu_samples import MASS, OMEGA, PLATE, loaded_oscillator, make
 from scipy.integrate import solve_ivp
@@ -26,7 +27,7 @@ pytestmark = pytest.mark.extended
 def storm(oc4, tmp_path_factory):
     """Exported in Hs 7 m, whose linear and third-order drag must vanish in still water."""
     folder = tmp_path_factory.mktemp("storm")
-    return fowtio.export_fmu(oc4, folder, case="storm", inputs=["sea", "wave_force"])
+    return fowtio.export_fmu(oc4, folder, case="storm", inputs=["sea", "wave_force", "elevation"])
 
 
 @pytest.mark.parametrize("interface", ["CoSimulation", "ModelExchange"])
@@ -42,6 +43,7 @@ def test_a_forced_plate_follows_morisons_equation(tmp_path, interface, current, 
         one_sided=np.array([one_sided]),
         squares=np.ones((1, 1, 3, 2)),  # of a sea and a turbulence that are absent
         damping=np.zeros((1, 6, 6)),
+        mean=np.ones((1, 6)),
         intensity=np.array([0.1]),
     )
     plate = make(loaded_oscillator(0.0), "Plate", inside=FmuTables(drag=drag))
@@ -99,15 +101,85 @@ def test_free_decays_beside_openfast(storm, oc4_folder, motion, to_si):
 
 
 def test_a_lower_sea_has_its_own_drag(storm):
-    """At the end of the stated range, within the tolerance of `--check`; linear drag is worse."""
+    """Within the tolerance of `--check`; linear drag is worse."""
     case, model = storm.linearised.case, storm.linearised.result.model
-    lower = replace(case, sea=replace(case.sea, significant_height=4.7))
+    lower = replace(case, sea=replace(case.sea, significant_height=2.0))
     expected = fowtio.analyse(model, [lower])[0].statistics.select(["PtfmHeave"]).std[0]
-    starts = [{"Sea.Hs": 4.7, "Settings.LinearDrag": linear} for linear in (0, 1)]
+    starts = [{"Sea.Hs": 2.0, "Settings.LinearDrag": linear} for linear in (0, 1)]
     with Runner(storm.files["2.0"]) as runner:
         quadratic, linear = (runner.run(4800, 1.0, {}, ["Platform.Heave"], s) for s in starts)
     assert quadratic[-3600:].std() == pytest.approx(expected, rel=0.03)
     assert abs(quadratic[-3600:].std() - expected) < abs(linear[-3600:].std() - expected)
+
+
+@pytest.fixture(scope="module")
+def still(oc4, tmp_path_factory):
+    sea = fowtio.SeaState(kind="still", heading=np.radians(30.0))
+    case = fowtio.LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=sea)
+    folder = tmp_path_factory.mktemp("still")
+    return fowtio.export_fmu(fowtio.analyse(oc4.model, [case]), folder, inputs=["sea", "elevation"])
+
+
+@pytest.mark.parametrize(("export", "heading"), [("storm", 30), ("storm", 60), ("still", 30)])
+def test_swell_at_the_heave_resonance_beside_harmonic_balance(request, export, heading):
+    """Here drag both drives and damps the hull. Both engines get the same waves."""
+    exported = request.getfixturevalue(export)
+    sea = fowtio.SeaState(significant_height=6.0, peak_period=17.0, heading=np.radians(heading))
+    start = {"Sea.Hs": 6.0, "Sea.Tp": 17.0, "Sea.Heading": sea.heading}
+    outputs = ["Platform.Heave", "Platform.Pitch", "Status.InRange"]
+    step, steps, settled = 0.25, 7200, slice(2400, 6000)
+    with Runner(exported.files["2.0"]) as runner:
+        ahead = round(runner.constant("Wave.TimeShift") / step)
+        internal = runner.run(steps + ahead, step, {}, ["Sea.Elevation", *outputs], start)
+        elevation, records = internal[:, 0], [internal[:, 1:]]
+        if heading == 30:  # that of the input; no parameter tells the FMU about these waves
+            records.append(runner.run(steps, step, {"Wave.Elevation": elevation[ahead:]}, outputs))
+    case = replace(exported.linearised.case, sea=sea)
+
+    def balanced(wave):
+        waves = pd.DataFrame({"Time (s)": step * np.arange(len(wave)), "Wave1Elev (m)": wave})
+        series = fowtio.simulate(exported.linearised.result.model, case, waves=waves)
+        return np.c_[series.channel("PtfmHeave"), np.radians(series.channel("PtfmPitch"))]
+
+    # Drag is odd in the waves. This cancels the squares of catenaries and rotations, which the
+    # FMU lacks.
+    expected = (balanced(elevation) - balanced(-elevation))[settled] / 2
+    for record in records:
+        error = (record[settled, :2] - expected).std(axis=0) / expected.std(axis=0)
+        assert error.max() < 0.03  # the tolerance of the FMU's fits
+        assert record[settled, 2].all()
+
+
+@pytest.mark.parametrize(
+    ("inputs", "start", "in_range"),
+    [
+        ({"Wave.ForceX": 1.0}, {}, 1),
+        ({"Wave.ForceX": 1.0}, {"Sea.Hs": 9.0}, 0),
+        ({"Wave.ForceX": 1.0}, {"Sea.Tp": 15.0}, 0),
+        ({"Wave.ForceX": 1.0}, {"Sea.Heading": 0.0}, 0),
+        ({"Wave.Elevation": 8.0}, {"Settings.LinearDrag": 1}, 1),
+        ({"Wave.Elevation": 10.0}, {"Settings.LinearDrag": 1}, 0),
+        ({}, {"Initial.Heave": -9.0}, 1),
+        ({}, {"Initial.Heave": -11.0}, 0),
+    ],
+)
+def test_the_range_of_linearised_forces(storm, inputs, start, in_range):
+    with Runner(storm.files["2.0"]) as runner:
+        assert runner.run(1, 0.1, inputs, ["Status.InRange"], start)[-1, 0] == in_range
+
+
+def test_waves_raise_the_mean_drag_of_a_current(oc4, tmp_path):
+    """In the exported sea, and in almost the same one, which has the drag of the actual flow."""
+    case = replace(oc4.named_case("storm"), current=fowtio.Current(depth_independent=0.5))
+    (result,) = results = fowtio.analyse(oc4.model, [case])
+    exported = fowtio.export_fmu(results, tmp_path, inputs=["sea"])
+    with Runner(exported.files["2.0"]) as runner:
+        calm, *in_waves = (
+            runner.run(4800, 1.0, {}, ["Platform.Surge"], {"Sea.Hs": height})[-3600:].mean()
+            for height in (0.0, 7.0, 7.001)
+        )
+    increase = result.statistics.select(["PtfmSurge"]).mean[0] - calm
+    assert np.subtract(in_waves, calm) == pytest.approx(increase, rel=0.03)  # as for σ
 
 
 def test_linear_drag_holds_at_the_amplitude_that_it_states(storm):
@@ -128,6 +200,7 @@ def test_directional_derivatives_include_the_drag(tmp_path):
         current=np.array([[0.5, 0.0]]),
         squares=PLATE.squares[:1] + 1,
         damping=PLATE.damping[:1],
+        mean=PLATE.mean[:1],
         intensity=PLATE.intensity[:1],
     )
     plate = make(loaded_oscillator(0.0), "Plate", inside=FmuTables(drag=drag))

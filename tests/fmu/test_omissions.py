@@ -87,7 +87,7 @@ def test_the_internal_sea_has_the_spectrum_of_the_load_case(oc4, tmp_path):
         ]
     below = np.exp(-1.25 * (2 * np.pi / 10.0 / np.array([0.45, 1.2])) ** 4)  # parts of the variance
     assert elevation.var() == pytest.approx((7 / 4) ** 2 * np.diff(below)[0], rel=0.002)  # one line
-    assert flags == [1, 1, 1, 0, 0, 0, 0]
+    assert flags == [1, 1, 1, 0, 0, 1, 1]  # the drag holds at any wave height
     assert [finding.passed for finding in check_fmu(exported)] == [True, True, True]
 
 
@@ -108,8 +108,11 @@ def test_still_water_is_reported(oc4_folder, tmp_path):
     results = fowtio.analyse(fowtio.build(oc4_folder / "oc4_moordyn.fowt"), [case])
     exported = fowtio.export_fmu(results, tmp_path, inputs=["sea"])
     assert max(error.excess for error in exported.errors) < 1
-    text = "lacks the viscous damping of a sea and the line dynamics"
+    text = "lacks the line dynamics"
     assert [a.severity for a in exported.alerts if text in a.message] == ["warning"]
+    with Runner(exported.files["2.0"]) as runner:
+        flags = [runner.run(1, 0.1, {}, ["Status.InRange"], {"Sea.Hs": h})[-1, 0] for h in (0, 2)]
+    assert flags == [1, 0]
 
 
 def test_the_tension_table_shrinks_for_short_lines(oc4_loads, monkeypatch):

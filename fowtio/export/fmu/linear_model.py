@@ -169,7 +169,8 @@ def linearise(
     solved[own] = replace(solved[own], waves=reductions[own].waves)
     point = solved[own].result.point
     held = point.system.mooring if moorings else None
-    reach = ports.linear_range(held, point.mean, PLATFORM_DOFS)
+    length_scale = froude_factor(assembly.model.hydro) ** -2
+    reach = ports.linear_range(held, point.mean, PLATFORM_DOFS, length_scale)
     inside = inside_of(
         solved, reductions, own, groups, reach if held else None, controller, dynamic_lines
     )

@@ -51,8 +51,9 @@ def omission_alerts(
 
 def _still_water(model: Model, result: LoadCaseResult, groups: Collection[str]) -> Iterator[Alert]:
     viscous = result.point.system.drag.factor.any() or result.point.system.quadratic_damping.any()
-    driven = {"sea", "elevation", "wave_force"} & set(groups)
-    lacks = ["the viscous damping of a sea"] if driven and viscous else []
+    lacks = []
+    if viscous and "wave_force" in groups:  # forces do not tell the velocity of the water
+        lacks.append("the viscous damping of waves that you supply as forces")
     if model.mooring and model.mooring.dynamics is not None:
         lacks.append("the line dynamics")
     if lacks:
