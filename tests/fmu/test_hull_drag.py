@@ -127,7 +127,8 @@ def test_swell_at_the_heave_resonance_beside_harmonic_balance(request, export, h
     sea = fowtio.SeaState(significant_height=6.0, peak_period=17.0, heading=np.radians(heading))
     start = {"Sea.Hs": 6.0, "Sea.Tp": 17.0, "Sea.Heading": sea.heading}
     outputs = ["Platform.Heave", "Platform.Pitch", "Status.InRange"]
-    step, steps, settled = 0.25, 7200, slice(2400, 6000)
+    step, steps = 0.25, 12000
+    settled = slice(7200, 10800)  # the sudden start of the waves excites surge for half an hour
     with Runner(exported.files["2.0"]) as runner:
         ahead = round(runner.constant("Wave.TimeShift") / step)
         internal = runner.run(steps + ahead, step, {}, ["Sea.Elevation", *outputs], start)
@@ -135,15 +136,9 @@ def test_swell_at_the_heave_resonance_beside_harmonic_balance(request, export, h
         if heading == 30:  # that of the input; no parameter tells the FMU about these waves
             records.append(runner.run(steps, step, {"Wave.Elevation": elevation[ahead:]}, outputs))
     case = replace(exported.linearised.case, sea=sea)
-
-    def balanced(wave):
-        waves = pd.DataFrame({"Time (s)": step * np.arange(len(wave)), "Wave1Elev (m)": wave})
-        series = fowtio.simulate(exported.linearised.result.model, case, waves=waves)
-        return np.c_[series.channel("PtfmHeave"), np.radians(series.channel("PtfmPitch"))]
-
-    # Drag is odd in the waves. This cancels the squares of catenaries and rotations, which the
-    # FMU lacks.
-    expected = (balanced(elevation) - balanced(-elevation))[settled] / 2
+    waves = pd.DataFrame({"Time (s)": step * np.arange(len(elevation)), "Wave1Elev (m)": elevation})
+    series = fowtio.simulate(exported.linearised.result.model, case, waves=waves)
+    expected = np.c_[series.channel("PtfmHeave"), np.radians(series.channel("PtfmPitch"))][settled]
     for record in records:
         error = (record[settled, :2] - expected).std(axis=0) / expected.std(axis=0)
         assert error.max() < 0.03  # the tolerance of the FMU's fits
