@@ -217,7 +217,7 @@ def test_rosco_s_linearisations_float_at_their_operating_points(rosco, tmp_path)
 @pytest.mark.extended
 def test_the_fmu_of_rosco_s_linearisations_has_the_controller(rosco, tmp_path):
     exported = fowtio.export_fmu(fowtio.build(rosco), tmp_path / "rosco.fmu", wind_speeds=[14.0])
-    assert [finding.passed for finding in check_fmu(exported)] == [True, True, True]
+    assert [finding.passed for finding in check_fmu(exported)] == [True] * 4
     series = fmpy.simulate_fmu(str(tmp_path / "rosco.fmu"), stop_time=900, output_interval=0.5)
     assert series["Rotor.Speed"].mean() == pytest.approx(0.79168, rel=0.02)  # PC_RefSpd
     assert series["Rotor.BladePitch"].std() > np.radians(1.0)

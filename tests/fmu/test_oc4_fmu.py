@@ -489,7 +489,9 @@ def test_a_chosen_lead_time(oc4_folder, tmp_path, lead_time, std_error, severity
     with Runner(exported.files["2.0"]) as runner:
         assert runner.names("input") == ["Wave.Elevation"]
         assert float(runner.variables["Wave.TimeShift"].start) == lead_time
-        internal = runner.run(steps + ahead, 0.1, {}, ["Sea.Elevation", *outputs.values()])
+        # In exactly the exported sea, third-order drag is a noise that no elevation can repeat.
+        sea = {"Sea.Hs": 1.0001 * runner.constant("Sea.Hs")}
+        internal = runner.run(steps + ahead, 0.1, {}, ["Sea.Elevation", *outputs.values()], sea)
         waves = {"Wave.Elevation": internal[ahead:, 0]}
         driven = runner.run(steps, 0.1, waves, list(outputs.values()))[settled:]
     exact = internal[settled : steps + 1, 1:]

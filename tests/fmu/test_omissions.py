@@ -88,7 +88,7 @@ def test_the_internal_sea_has_the_spectrum_of_the_load_case(oc4, tmp_path):
     below = np.exp(-1.25 * (2 * np.pi / 10.0 / np.array([0.45, 1.2])) ** 4)  # parts of the variance
     assert elevation.var() == pytest.approx((7 / 4) ** 2 * np.diff(below)[0], rel=0.002)  # one line
     assert flags == [1, 1, 1, 0, 0, 1, 1]  # the drag holds at any wave height
-    assert [finding.passed for finding in check_fmu(exported)] == [True, True, True]
+    assert [finding.passed for finding in check_fmu(exported)] == [True] * 4
 
 
 def test_fairlead_forces_from_outside_keep_their_levers(oc4, tmp_path):
