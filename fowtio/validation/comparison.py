@@ -602,7 +602,9 @@ def _record_figures(
         "scatter": spectra.scatter,
         "mean_error_rest": mean_error(*means, spectra.std),
         "coherence_mean": spectra.coherence[inside].mean(axis=0),
-        "excess_kurtosis": kurtosis(np.concatenate([y / y.std(axis=0) for y in deviations])),
+        "excess_kurtosis": kurtosis(
+            np.concatenate([y / y.std(axis=0).clip(1e-300) for y in deviations])
+        ),
     }
 
 

@@ -143,7 +143,7 @@ def _written(item: Value, value: Any, blank: str, *, quote: bool) -> str:
     """Text of a value, in quotation marks where they are needed."""
     text = blank if value is None else item.kind.write(value)
     bare = not isinstance(value, (str, tuple)) and not (quote and value is None)
-    return text if not {" ", ","} & set(text) and (bare or not quote) else f'"{text}"'
+    return text if not {" ", ",", "!"} & set(text) and (bare or not quote) else f'"{text}"'
 
 
 def _table(table: FormTable, rows: Sequence[Mapping[str, Any]]) -> list[str]:

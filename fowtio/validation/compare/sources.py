@@ -188,6 +188,8 @@ def model_in_conditions(
     """Return the results of a deck or study in the conditions that `validate` finds in a record."""
     with TemporaryDirectory() as folder:
         inferred = infer_study(load(path), [record], Path(folder), discard=discard)
+        if inferred.study.decays:
+            raise ModelError(f"{record} is a free decay; compare it with fowtio validate")
         source = read_source(inferred.study.path, label)
     note = f"The load case is that of {record.name}. {assumptions(inferred.cases)}".strip()
     return replace(source, path=path, notes=(note, *source.notes))

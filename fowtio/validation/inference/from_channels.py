@@ -127,6 +127,8 @@ def _wind(channels: Channels, origins: dict[str, str]) -> RecordedWind | None:
         is_turning = "RotSpeed" in channels and abs(channels["RotSpeed"].mean()) > 0.1
         return None if is_turning else RecordedWind()
     velocity = channels[WIND] + 1j * channels.get(WIND_Y, 0.0)
+    if velocity.std() > max(abs(velocity.mean()), _CALM):
+        return None  # this is the lateral turbulence of a wind across the x axis
     if abs(velocity.mean()) < _CALM:
         return RecordedWind()
     heading = _whole_degrees(np.angle(velocity.mean()))

@@ -103,7 +103,7 @@ def _with_wind(conditions: Conditions, primary: Path, model: Model) -> Condition
     main, recorded = read_input(primary, PRIMARY), conditions.wind
     is_recorded = conditions.origins["wind"] == CHANNELS
     hub, field = HubWind(), None
-    if main.integer("CompInflow", 0) and main.integer("CompAero", 0):
+    if main.integer("CompInflow") and main.integer("CompAero"):
         inflow = read_inflowwind(main.file("InflowFile"))
         if recorded and is_recorded and inflow.field and not inflow.field.is_file():
             return _with_direction(conditions, recorded, inflow.heading)  # fields are often deleted
@@ -116,6 +116,8 @@ def _with_wind(conditions: Conditions, primary: Path, model: Model) -> Condition
                     f"{inflow.path.name} gives {hub.speed:.3g} m/s with σ = {hub.std:.2g} m/s, but"
                     f" the record has {recorded.speed:.3g} and {recorded.std:.2g} m/s"
                 )
+    elif recorded and recorded.speed and not main.integer("CompInflow"):
+        raise ModelError(f"{primary.name} has no wind, but the record has {recorded.speed:.3g} m/s")
     wind = RecordedWind(
         speed=hub.speed, std=hub.std, heading=hub.heading, shear=hub.shear, field=field
     )

@@ -179,6 +179,7 @@ def _conditions(file: Path, study: Study, model: Model, discard: float | None) -
     if primary := primary_file(file):
         conditions = with_inputs(conditions, primary, model)
     remedy = "Put the input files of the run beside it, or give its load case in a study"
+    remedy = " ".join(conditions.remarks) or remedy
     if conditions.sea is None:
         raise ModelError(f"its waves are unknown without the channel Wave1Elev. {remedy}")
     if conditions.wind is None:

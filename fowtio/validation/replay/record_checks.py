@@ -45,6 +45,7 @@ DISTANCES = np.arange(-300.0, 300.25, 0.5)  # m, of the wave channel along the w
 RESOLVED = 0.8  # expected coherence below which the window distorts the phase and size of an RAO
 SEA_ERROR = 0.1  # allowed in wave height and period, or three standard errors if that is more
 COHERENT = 0.6  # a record that follows its waves this closely belongs to them, whatever the model
+IN_PHASE = 0.99  # correlation of a channel that leaves no room for a shift
 BETTER = 0.03  # gain in agreement from which a shift counts
 
 
@@ -247,7 +248,7 @@ class _Alignment:
         coherent = (np.abs(cross) ** 2 / s[:, None]).sum(axis=0)
         expected = np.maximum((np.abs(transfer) ** 2 * s[:, None]).sum(axis=0), 1e-300)
         product = transfer.conj() * cross / np.sqrt(np.maximum(coherent * expected, 1e-300))
-        self.fraction = in_record / spectra.output_spectrum[inside].sum(axis=0)
+        self.fraction = in_record / np.maximum(spectra.output_spectrum[inside].sum(axis=0), 1e-300)
         self.size = np.sqrt(coherent) / np.sqrt(expected)
         hydro, scale = model.point.system.hydro, model.time_scale
         number = wavenumber(2 * np.pi * f, hydro.depth, hydro.gravity)
@@ -269,6 +270,11 @@ class _Alignment:
         )
         self.score = (product * np.exp(1j * turn)[:, None]).sum(axis=0).real
         self.belongs = self.fraction.max() > 0.35 and np.abs(self.score).max() > 0.5
+        unshifted = product.sum(axis=0).real
+        if np.any((unshifted > IN_PHASE) & (self.score < unshifted - BETTER)):
+            # The shift spoils a channel that agrees, so it only makes up for errors in others.
+            self.is_late = self.is_away = False
+            self.score = unshifted
         # A shift is proven only if the channels that follow the waves agree without it.
         following = np.abs(self.score[self.fraction >= self.fraction.max() / 2])
         self.agrees = len(following) > 0 and np.median(following) > AGREES
