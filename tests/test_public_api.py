@@ -62,6 +62,7 @@ def calls(oc4_folder, oc4, tmp_path_factory):
         "sweep": ((small, oc4.cases, {}), {}, fowtio.FowtioError),
         "tune": ((small,), {}, fowtio.FowtioError),
         "validate": ((oc4, oc4.model.source.study.references[0]), {"series": []}, ValueError),
+        "validate_records": (("a.fst", folder / "absent", folder), {}, fowtio.FowtioError),
         "write_results": ((small, folder), {}, TypeError),
     }
 

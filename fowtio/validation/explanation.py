@@ -14,7 +14,12 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import dof_label
 from fowtio.validation.criteria import PREDICTION, RAO, REPLAY, Check
 from fowtio.validation.replay.record_checks import HINT
-from fowtio.validation.results import ChannelComparison, Difference, SpectralValidation, Validation
+from fowtio.validation.results import (
+    ChannelComparison,
+    ExplainedDifference,
+    SpectralValidation,
+    Validation,
+)
 from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
 
 MEAN, SLOW, WAVE, FAST = "mean", "below", "at", "above"  # the last three: of the wave frequencies
@@ -84,7 +89,7 @@ def _causes(omissions: Iterable[_Omission], channel: str, ranges: frozenset[str]
 
 def differences(
     comparison: Validation, prediction: LoadCaseResult, alerts: Sequence[Alert]
-) -> tuple[Difference, ...]:
+) -> tuple[ExplainedDifference, ...]:
     """Return an explanation of each channel beyond its tolerance, the failed ones first.
 
     `alerts` are the errors and warnings of the load case.
@@ -112,7 +117,7 @@ def differences(
         causes += [f"See the warning {a.code}." for a in alerts if _concerns(a, channel.name)]
         unique = tuple(dict.fromkeys(causes))
         explained.append(
-            Difference(
+            ExplainedDifference(
                 check=check,
                 band=band,
                 ranges=frozenset(ranges),

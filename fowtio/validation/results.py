@@ -53,7 +53,7 @@ class NotCompared:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Difference:
+class ExplainedDifference:
     """The worst check of a channel that exceeds its tolerance, with the evidence on its cause.
 
     Attributes
@@ -289,7 +289,7 @@ class Validation:
         Reference period of the predicted extremes [s].
     alerts : tuple of Alert
         Errors and warnings about the predicted response.
-    differences : tuple of Difference
+    differences : tuple of ExplainedDifference
         The channels beyond their tolerances.
     tables : tuple of Table
         Errors by channel, those of the RAOs first.
@@ -312,7 +312,7 @@ class Validation:
     findings: tuple[ChannelFinding, ...]
     prediction_duration: float
     alerts: tuple[Alert, ...] = ()
-    differences: tuple[Difference, ...] = ()
+    differences: tuple[ExplainedDifference, ...] = ()
     tables: tuple[Table, ...] = ()
 
     __repr__ = brief_repr

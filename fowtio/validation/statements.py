@@ -103,20 +103,25 @@ def headline(cases: Sequence[Case], use: str = VALIDATION) -> Verdict:
         parts = ["The study has no reference that is independent of the calibration."]
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors: {'; '.join(wrong)}.")
-    for subject, stages in (("RAOs", (RAO,)), ("prediction", (PREDICTION, DECAY))):
-        if check := largest(c for c in checks if c.stage in stages):
-            case = next(case for case in cases if check in case.checks)
-            status = check.reason if check.verdict == NOT_EVALUATED else check.verdict
-            parts.append(
-                f"The largest error of the {subject} is {error_text(check)} %"
-                f" ({check.label} of {check.channel} in {case.title}; {status})."
-            )
+    parts += _largest_errors(cases)
     for kind in (INCONCLUSIVE, NOT_EVALUATED):
         if reasons := Counter(c.reason for c in checks if c.verdict == kind):
             listed = "; ".join(f"{reason} ({n})" for reason, n in reasons.items())
             parts.append(f"{kind.capitalize()}: {listed}.")
     title = "Validation" if use == VALIDATION else "Calibration cases (not a validation)"
     return Verdict(result=COLOURS[verdict], title=f"{title}: {verdict}", reason=" ".join(parts))
+
+
+def _largest_errors(cases: Sequence[Case]) -> Iterator[str]:
+    checks = [check for case in cases for check in case.checks]
+    for subject, stages in (("RAOs", (RAO,)), ("prediction", (PREDICTION, DECAY))):
+        if check := largest(c for c in checks if c.stage in stages):
+            case = next(case for case in cases if check in case.checks)
+            status = check.reason if check.verdict == NOT_EVALUATED else check.verdict
+            yield (
+                f"The largest error of the {subject} is {error_text(check)} %"
+                f" ({check.label} of {check.channel} in {case.title}; {status})."
+            )
 
 
 def brief_verdict(study: StudyValidation) -> Verdict:
@@ -136,6 +141,7 @@ def brief_verdict(study: StudyValidation) -> Verdict:
         parts.append(f"The reference data have errors in {first_few(wrong)}.")
     if left_out := sum(len(records.files) for records in study.not_compared):
         parts.append(f"{counted(left_out, 'record')} could not be compared.")
+    parts += _largest_errors(cases)
     title = f"Validation: {study.verdict}"
     return Verdict(result=COLOURS[study.verdict], title=title, reason=" ".join(parts))
 

@@ -13,6 +13,7 @@ from PIL import Image
 import fowtio
 from fowtio.errors import CaseError
 from fowtio.report.folder import write_document
+from fowtio.report.html import to_html
 from fowtio.study.references import matches
 from fowtio.validation.comparison import validate
 from fowtio.validation.decay import compare_decay
@@ -153,7 +154,7 @@ def test_report_is_one_page_with_everything(written):
     assert "reference/decay_heave.outb" in page
     assert "fowtio validate oc4.fowt -o validation" in page
     assert len(re.findall(r"[0-9a-f]{64}", page)) > 30
-    raos, overview = (part.split("</table>")[0] for part in page.split('<div class="heat">')[1:3])
+    raos, overview = (part.split("</table>")[0] for part in page.split('<div class="heat">')[2:4])
     assert raos.count('title="pass; tolerance') == 13  # every channel in white noise
     assert overview.count('title="pass; tolerance') > 25
     assert 'title="fail' not in overview
@@ -176,7 +177,7 @@ def test_workbook_has_the_same_numbers(written, wind):
 
 def test_pictures_are_drawn(written):
     pictures = [f for f in written[1] if f.suffix == ".png"]
-    assert len(pictures) == 12
+    assert len(pictures) == 14
     for f in pictures:
         image = np.asarray(Image.open(f).convert("L"))
         assert image.shape[1] > 1000
@@ -320,4 +321,4 @@ def test_a_figure_says_why_an_rao_is_not_evaluated(oc4):
 
 def test_a_report_without_decay_tests_does_not_announce_them(oc4, steady):
     document = validation_document(StudyValidation(assembly=oc4, comparisons=(steady,), decays=()))
-    assert document.sections[1].title == "Errors of the replay"
+    assert not re.search(r"</span>[^<]*[Dd]ecay|Errors of the decay", to_html(document, {}, {}))

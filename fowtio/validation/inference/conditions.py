@@ -20,7 +20,7 @@ _INTENSITY_SCATTER = 0.3  # relative, between seeds of ten minutes
 
 
 @dataclass(frozen=True, kw_only=True)
-class RecordedSea:
+class SeaOfRecord:
     """The waves of a record.
 
     Attributes
@@ -46,7 +46,7 @@ class RecordedSea:
     band: tuple[float, float] | None = None
     deck: Path | None = None
 
-    def is_like(self, other: RecordedSea) -> bool:
+    def is_like(self, other: SeaOfRecord) -> bool:
         """Whether both can be seeds of one sea state."""
         scatter = max(self.scatter, other.scatter)
         return (
@@ -58,7 +58,7 @@ class RecordedSea:
 
 
 @dataclass(frozen=True, kw_only=True)
-class RecordedWind:
+class WindOfRecord:
     """The wind at the hub: mean and σ [m/s], heading [rad], shear exponent and wind field."""
 
     speed: float = 0.0
@@ -67,7 +67,7 @@ class RecordedWind:
     shear: float | None = None
     field: Path | None = None
 
-    def is_like(self, other: RecordedWind) -> bool:
+    def is_like(self, other: WindOfRecord) -> bool:
         """Whether both can be seeds of one wind."""
         scatter = _MEAN_WIND_SCATTER if self.std else 0.0
         return (
@@ -79,12 +79,12 @@ class RecordedWind:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Conditions:
+class RecordConditions:
     """All that a row of the tables LOAD CASES and REFERENCES says about a record.
 
     Attributes
     ----------
-    sea, wind : RecordedSea, RecordedWind or None
+    sea, wind : SeaOfRecord, WindOfRecord or None
         None while they are unknown.
     parked : Parked or None
         None in operation. Its yaw error follows from the wind and `nacelle_yaw` [rad].
@@ -103,8 +103,8 @@ class Conditions:
     """
 
     file: Path
-    sea: RecordedSea | None
-    wind: RecordedWind | None
+    sea: SeaOfRecord | None
+    wind: WindOfRecord | None
     parked: Parked | None
     nacelle_yaw: float | None
     current: Current | None = None
@@ -116,7 +116,7 @@ class Conditions:
     excitation: str
     response: str
 
-    def is_seed_beside(self, other: Conditions) -> bool:
+    def is_seed_beside(self, other: RecordConditions) -> bool:
         """Whether both records are seeds of one load case.
 
         Two responses to the same waves and wind come from different models or conditions.

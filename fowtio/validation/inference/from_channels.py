@@ -22,9 +22,9 @@ from fowtio.validation.inference.conditions import (
     REGULAR,
     STILL,
     WHITE_NOISE,
-    Conditions,
-    RecordedSea,
-    RecordedWind,
+    RecordConditions,
+    SeaOfRecord,
+    WindOfRecord,
 )
 from fowtio.validation.reference.records import default_discard
 from model.timeseries.measurement import median_frequency
@@ -54,7 +54,7 @@ _SMALLEST_RELEASE = 0.05  # of the usual one
 Channels = Mapping[str, np.ndarray]
 
 
-def channel_conditions(record: Record, model: Model, discard: float | None) -> Conditions:
+def channel_conditions(record: Record, model: Model, discard: float | None) -> RecordConditions:
     """Return the conditions of a record with the `TELLING_CHANNELS`.
 
     `discard` [s] replaces the default transient.
@@ -84,9 +84,9 @@ def channel_conditions(record: Record, model: Model, discard: float | None) -> C
     is_calm = wind is not None and not wind.speed
     released = _released(record.values, model) if is_calm else ""
     if sea is None and released:
-        sea, origins["waves"] = RecordedSea(), ASSUMED
+        sea, origins["waves"] = SeaOfRecord(), ASSUMED
     origins["yaw error"] = CHANNELS if "NacYaw" in settled else ASSUMED
-    return Conditions(
+    return RecordConditions(
         file=Path(record.source),
         sea=sea,
         wind=wind,
@@ -118,37 +118,37 @@ def _require_stationary(channels: Channels, step: float) -> None:
         raise ModelError(f"its wind is a gust, a step or a ramp, but {remedy}")
 
 
-def _wind(channels: Channels, origins: dict[str, str]) -> RecordedWind | None:
+def _wind(channels: Channels, origins: dict[str, str]) -> WindOfRecord | None:
     """Return the wind; None if it is not recorded although the rotor turns."""
     origins["wind"] = CHANNELS if WIND in channels else ASSUMED
     origins["wind direction"] = CHANNELS if WIND_Y in channels else ASSUMED
     origins["wind shear"] = ASSUMED
     if WIND not in channels:
         is_turning = "RotSpeed" in channels and abs(channels["RotSpeed"].mean()) > 0.1
-        return None if is_turning else RecordedWind()
+        return None if is_turning else WindOfRecord()
     velocity = channels[WIND] + 1j * channels.get(WIND_Y, 0.0)
     if velocity.std() > max(abs(velocity.mean()), _CALM):
         return None  # this is the lateral turbulence of a wind across the x axis
     if abs(velocity.mean()) < _CALM:
-        return RecordedWind()
+        return WindOfRecord()
     heading = _whole_degrees(np.angle(velocity.mean()))
     # The mean of lateral turbulence over a part of a wind field is not quite zero.
     if abs(velocity.imag.mean()) < velocity.imag.std() / 4 and velocity.real.mean() > 0:
         heading = 0.0
     along = (velocity * np.exp(-1j * heading)).real
     is_steady = along.std() < _STEADY * along.mean()
-    return RecordedWind(speed=along.mean(), std=0.0 if is_steady else along.std(), heading=heading)
+    return WindOfRecord(speed=along.mean(), std=0.0 if is_steady else along.std(), heading=heading)
 
 
 def _sea(
     channels: Channels, step: float, model: Model, origins: dict[str, str]
-) -> RecordedSea | None:
+) -> SeaOfRecord | None:
     if WAVE not in channels:
         return None
     origins["waves"] = CHANNELS
     elevation = channels[WAVE]
     if elevation.std() < _STILL_WATER * model.time_scale**2:
-        return RecordedSea()
+        return SeaOfRecord()
 
     motions = {k: channels[name] for k, name in enumerate(PLATFORM) if name in channels}
     estimate = wave_heading(elevation, motions, step, model.hydro, model.rigid_mass)
@@ -156,11 +156,11 @@ def _sea(
     heading = estimate or 0.0
     if regular := sinusoid(elevation, step):
         amplitude, period = regular
-        return RecordedSea(kind=REGULAR, height=8**0.5 * amplitude, period=period, heading=heading)
+        return SeaOfRecord(kind=REGULAR, height=8**0.5 * amplitude, period=period, heading=heading)
 
     origins["wave spreading"] = ASSUMED
     period, band = 1 / median_frequency(elevation, step), flat_band(elevation, step)
-    return RecordedSea(
+    return SeaOfRecord(
         kind=WHITE_NOISE if band else IRREGULAR,
         height=4 * elevation.std(),
         period=period,
@@ -174,7 +174,7 @@ def _sea(
 def _parked(
     channels: Channels,
     step: float,
-    wind: RecordedWind | None,
+    wind: WindOfRecord | None,
     model: Model,
     origins: dict[str, str],
 ) -> Parked | None:

@@ -24,9 +24,9 @@ from fowtio.validation.inference.conditions import (
     REGULAR,
     STILL,
     WHITE_NOISE,
-    Conditions,
-    RecordedSea,
-    RecordedWind,
+    RecordConditions,
+    SeaOfRecord,
+    WindOfRecord,
 )
 from model.environment.current import Current
 from model.environment.sea import SeaState, wave_spectrum
@@ -41,7 +41,7 @@ _DOFS = (
 )
 
 
-def with_inputs(conditions: Conditions, primary: Path, model: Model) -> Conditions:
+def with_inputs(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
     """Replace the conditions of the channels by those of a deck, unless they contradict them."""
     parts = {"waves": _with_sea, "wind": _with_wind, "rotor": _with_rotor, "model": _with_switches}
     for subject, with_part in parts.items():
@@ -53,11 +53,11 @@ def with_inputs(conditions: Conditions, primary: Path, model: Model) -> Conditio
     return conditions
 
 
-def _known(conditions: Conditions, *names: str) -> Conditions:
+def _known(conditions: RecordConditions, *names: str) -> RecordConditions:
     return replace(conditions, origins={**conditions.origins, **dict.fromkeys(names, INPUT_FILES)})
 
 
-def _with_sea(conditions: Conditions, primary: Path, model: Model) -> Conditions:
+def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
     water, recorded = read_deck_sea(primary), conditions.sea
     conditions = _known(replace(conditions, current=water.current or Current()), "current")
     if water.sea is None:  # the waves came from a routine, or from a file that is missing
@@ -77,7 +77,7 @@ def _with_sea(conditions: Conditions, primary: Path, model: Model) -> Conditions
     return _known(conditions, "waves", "wave heading", "wave spreading")
 
 
-def _described(seas: list[SeaState], time_scale: float) -> RecordedSea:
+def _described(seas: list[SeaState], time_scale: float) -> SeaOfRecord:
     """Return the figures of simultaneous seas that their record would show."""
     main = seas[0]
     # Regular waves are bands that are narrower than the spacing of any grid.
@@ -86,11 +86,11 @@ def _described(seas: list[SeaState], time_scale: float) -> RecordedSea:
     omega = np.unique(np.concatenate([np.linspace(0.005, 10.0, 4000) / time_scale, *bands, *edges]))
     variance = np.cumsum(sum(wave_spectrum(sea, omega) for sea in seas) * np.gradient(omega))
     if not variance[-1]:
-        return RecordedSea()
+        return SeaOfRecord()
     kind = IRREGULAR
     if main.band and len(seas) == 1:
         kind = REGULAR if main.regular else WHITE_NOISE
-    return RecordedSea(
+    return SeaOfRecord(
         kind=kind,
         height=4 * np.sqrt(variance[-1]),
         period=2 * np.pi / np.interp(variance[-1] / 2, variance, omega),
@@ -99,7 +99,7 @@ def _described(seas: list[SeaState], time_scale: float) -> RecordedSea:
     )
 
 
-def _with_wind(conditions: Conditions, primary: Path, model: Model) -> Conditions:
+def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
     main, recorded = read_input(primary, PRIMARY), conditions.wind
     is_recorded = conditions.origins["wind"] == CHANNELS
     hub, field = HubWind(), None
@@ -118,7 +118,7 @@ def _with_wind(conditions: Conditions, primary: Path, model: Model) -> Condition
                 )
     elif recorded and recorded.speed and not main.integer("CompInflow"):
         raise ModelError(f"{primary.name} has no wind, but the record has {recorded.speed:.3g} m/s")
-    wind = RecordedWind(
+    wind = WindOfRecord(
         speed=hub.speed, std=hub.std, heading=hub.heading, shear=hub.shear, field=field
     )
     released = "" if wind.speed else conditions.released
@@ -126,7 +126,9 @@ def _with_wind(conditions: Conditions, primary: Path, model: Model) -> Condition
     return _known(conditions, "wind", "wind direction", "wind shear")
 
 
-def _with_direction(conditions: Conditions, recorded: RecordedWind, heading: float) -> Conditions:
+def _with_direction(
+    conditions: RecordConditions, recorded: WindOfRecord, heading: float
+) -> RecordConditions:
     """Complete a wind of which only the component along x may have been recorded."""
     if conditions.origins["wind direction"] == CHANNELS:
         return conditions
@@ -137,7 +139,7 @@ def _with_direction(conditions: Conditions, recorded: RecordedWind, heading: flo
     return _known(replace(conditions, wind=wind), "wind direction")
 
 
-def _with_rotor(conditions: Conditions, primary: Path, model: Model) -> Conditions:
+def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
     """The channels show best what the rotor did: a controller can keep it feathered."""
     turbine, origins = read_deck_condition(primary), conditions.origins
     if origins["yaw error"] != CHANNELS:
@@ -157,7 +159,7 @@ def _with_rotor(conditions: Conditions, primary: Path, model: Model) -> Conditio
     return replace(conditions, parked=parked)
 
 
-def _with_switches(conditions: Conditions, primary: Path, model: Model) -> Conditions:
+def _with_switches(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
     """Remark on modules and degrees of freedom in which the run differs from the model's deck."""
     if model.source is None or model.source.deck is None:
         return conditions

@@ -33,9 +33,9 @@ from fowtio.validation.inference.conditions import (
     REGULAR,
     STILL,
     WHITE_NOISE,
-    Conditions,
-    RecordedSea,
-    RecordedWind,
+    RecordConditions,
+    SeaOfRecord,
+    WindOfRecord,
 )
 from fowtio.validation.inference.files import find_records, primary_file
 from fowtio.validation.inference.from_channels import TELLING_CHANNELS, channel_conditions
@@ -68,9 +68,9 @@ class InferredCase:
     """The seeds of one load case, or one decay test, with their mean sea and wind."""
 
     name: str
-    records: tuple[Conditions, ...]
-    sea: RecordedSea
-    wind: RecordedWind
+    records: tuple[RecordConditions, ...]
+    sea: SeaOfRecord
+    wind: WindOfRecord
 
     @property
     def kind(self) -> str:
@@ -153,7 +153,7 @@ def infer_study(
     original.require_one_floater()
     files = find_records(paths)
     model = build(replace(original, cases=(steady_case(0.0),)))
-    usable: dict[str, Conditions] = {}
+    usable: dict[str, RecordConditions] = {}
     not_compared = []
     bar = ProgressBar("%d of %d records read", 0, len(files))
     for bar.done, file in enumerate(files):
@@ -173,7 +173,7 @@ def infer_study(
     return InferredStudy(load(path), tuple(cases), tuple(not_compared))
 
 
-def _conditions(file: Path, study: Study, model: Model, discard: float | None) -> Conditions:
+def _conditions(file: Path, study: Study, model: Model, discard: float | None) -> RecordConditions:
     record = read_record(file, RecordSetup(channels=study.channels), TELLING_CHANNELS)
     conditions = replace(channel_conditions(record, model, discard), file=file)
     if primary := primary_file(file):
@@ -192,9 +192,9 @@ def _conditions(file: Path, study: Study, model: Model, discard: float | None) -
     return conditions
 
 
-def _cases(records: Sequence[Conditions]) -> list[InferredCase]:
+def _cases(records: Sequence[RecordConditions]) -> list[InferredCase]:
     """Group the seeds, and order the groups by wind speed and sea state."""
-    groups: list[list[Conditions]] = []
+    groups: list[list[RecordConditions]] = []
     # The first record of a group gives its sea, so those with input files come first.
     for record in sorted(records, key=lambda record: record.current is None):
         matching = (group for group in groups if all(map(record.is_seed_beside, group)))
@@ -211,7 +211,7 @@ def _cases(records: Sequence[Conditions]) -> list[InferredCase]:
     return cases
 
 
-def _case(records: Sequence[Conditions]) -> InferredCase:
+def _case(records: Sequence[RecordConditions]) -> InferredCase:
     seas = [record.sea for record in records if record.sea]
     winds = [record.wind for record in records if record.wind]
     sea = replace(seas[0], height=_root_mean_square([sea.height for sea in seas]))
