@@ -455,9 +455,14 @@ class Model:
         return platform + mounted(turbine, self.structure.frame()).mass
 
     @property
+    def rigid_stiffness(self) -> NDArray:
+        """The stiffness (6, 6) of buoyancy and weight about the origin, without moorings."""
+        return self.hydro.hydrostatic_stiffness + weight_of(self.rigid_mass, self.gravity)
+
+    @property
     def metacentric_heights(self) -> NDArray:
         """Those (2,) in roll and pitch [m]: stiffness of buoyancy and weight at rest over ρ g V."""
-        stiffness = self.hydro.hydrostatic_stiffness + weight_of(self.rigid_mass, self.gravity)
+        stiffness = self.rigid_stiffness
         tilt = np.diag(stiffness)[3:5]
         if stiffness[2, 2] > 0:  # the floater tilts about the centre of its waterplane
             tilt = tilt - stiffness[2, 3:5] ** 2 / stiffness[2, 2]

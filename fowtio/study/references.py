@@ -64,8 +64,8 @@ class Tolerance:
 class Reference(RecordSetup):
     """Time series, spectra or RAOs that a load case is compared with: a row of table REFERENCES.
 
-    The keywords `channels`, `scale`, `density_ratio`, `window`, `zero`, `sensor`, `probe` and
-    `sheet` say how the files were recorded, like the columns of that table.
+    The keywords `channels`, `scale`, `density_ratio`, `window`, `zero`, `sensor`, `probe`,
+    `wind_height` and `sheet` say how the files were recorded, like the columns of that table.
 
     Attributes
     ----------
@@ -180,7 +180,9 @@ _RECORDING = defaults_of(
     Value("Sheet", "sheet", TEXT, "sheet of a workbook; -: the longest"),
 )
 _PROBE = defaults_of(
-    RecordSetup, Value("Probe", "probe", _vector("x y", "m"), "wave-probe position")
+    RecordSetup,
+    Value("Probe", "probe", _vector("x y", "m"), "wave-probe position"),
+    Value("WindHeight", "wind_height", number("m", above=0), "height of the recorded wind; -: hub"),
 )
 _NAME, *_OTHERS = entries(Reference)
 _FILES = Value(

@@ -213,7 +213,18 @@ def _compare_statistics(
     records = replace(records, findings=(*records.findings, ChannelFinding(LIMIT, subject, limit)))
     errors = _prediction_errors(prediction, records)
     figures = {"prediction": errors, **sampling_figures(prediction, records)}
-    return Validation(**_evaluated(STATISTICS, prediction, reference, records, errors, figures))
+    comparison = Validation(
+        **_evaluated(STATISTICS, prediction, reference, records, errors, figures)
+    )
+    if records.duration > slowest_period(prediction.point.modes, records.names):
+        return comparison
+    # Such a record shows where the floater started rather than its mean position.
+    reason = "the record is shorter than the longest natural period"
+    channels = (
+        replace(channel, checks=tuple(replace(check, obstacle=reason) for check in channel.checks))
+        for channel in comparison.channels
+    )
+    return replace(comparison, channels=tuple(channels))
 
 
 def _compare_regular(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import compress
 
@@ -43,6 +43,7 @@ _ALERT_CHANNELS = {
     "stiffening": f"{_TENSIONS}|PtfmSurge|PtfmSway",
     "edgewise": f"{_TOWER}|Root.*",
     "idling_at_rest": "Root.*|PtfmYaw|TwrBsMzt|YawBr.*",
+    "regular_wave": _ROTOR,
     "turbulent_wake": f"{_ROTOR}|PtfmSurge|PtfmPitch",
 }
 
@@ -69,9 +70,13 @@ _ASSUMED = {  # by the name of a condition that a record did not tell
 }
 
 
-def with_assumptions(comparison: Validation, assumed: Iterable[str]) -> Validation:
+def with_assumptions(
+    comparison: Validation, assumed: Collection[str], is_parked: bool
+) -> Validation:
     """Add to each difference those assumed conditions, given by name, that can cause it."""
     omissions = [_ASSUMED[name] for name in assumed if name in _ASSUMED]
+    if is_parked and "yaw error" in assumed:  # it turns feathered blades broadside to the wind
+        omissions.append(_Omission(_ASSUMED["yaw error"].text, ".*"))
     explained = (
         replace(d, omissions=(*d.omissions, *_causes(omissions, d.check.channel, d.ranges)))
         for d in comparison.differences
@@ -80,11 +85,12 @@ def with_assumptions(comparison: Validation, assumed: Iterable[str]) -> Validati
 
 
 def _causes(omissions: Iterable[_Omission], channel: str, ranges: frozenset[str]) -> list[str]:
-    return [
+    texts = (
         omission.text
         for omission in omissions
         if re.fullmatch(omission.channels, channel) and ranges.intersection(omission.ranges)
-    ]
+    )
+    return list(dict.fromkeys(texts))
 
 
 def differences(
@@ -94,11 +100,10 @@ def differences(
 
     `alerts` are the errors and warnings of the load case.
     """
-    omissions = list(_omissions(prediction))
-    if any(c.name == "TTDspFA" and np.isinf(c.prediction.std_error) for c in comparison.constant):
-        omissions.append(
-            _Omission("The tower of the reference appears to be rigid (DOFs).", _TOWER)
-        )
+    omissions = [
+        *_omissions_of_reference(comparison, prediction),
+        *_omissions(prediction, comparison.description),
+    ]
     explained = []
     for channel in (*comparison.channels, *comparison.constant):
         exceeded = [check for check in channel.checks if _exceeds(check)]
@@ -235,16 +240,32 @@ def _peaks_inside(prediction: LoadCaseResult, channel: str, low: float, high: fl
     return names
 
 
-def _omissions(prediction: LoadCaseResult) -> Iterator[_Omission]:
-    """Yield what the model of this load case leaves out."""
+def _omissions_of_reference(
+    comparison: Validation, prediction: LoadCaseResult
+) -> Iterator[_Omission]:
+    """Yield what the model has, whereas constant channels show that the reference lacks it."""
+    constant = {channel.name: channel.prediction for channel in comparison.constant}
+    if "TTDspFA" in constant and np.isinf(constant["TTDspFA"].std_error):
+        yield _Omission("The tower of the reference appears to be rigid (DOFs).", _TOWER)
+    if "RotSpeed" in constant and prediction.point.controlled is not None and comparison.channels:
+        text = "The rotor speed is constant in the reference, whereas the model has a controller."
+        yield _Omission(text, ".*")
+
+
+def _omissions(prediction: LoadCaseResult, header: str) -> Iterator[_Omission]:
+    """Yield what the model leaves out, unless the header of the record shows the same omission."""
     model, point, case = prediction.model, prediction.point, prediction.case
     dofs = [dof for dof in point.system.dofs if dof not in point.system.constrained]
     if model.mooring is not None and prediction.response.lines is None:
-        text = "The lines are quasi-static, without inertia and drag (LineDynamics)."
-        yield _Omission(text, _TENSIONS, (SLOW, WAVE, FAST))
-        yield _Omission(text, "PtfmSurge|PtfmSway|PtfmYaw", (SLOW,))
+        if "MAP++" not in header:
+            text = "The lines are quasi-static, without inertia and drag (LineDynamics)."
+            yield _Omission(text, _TENSIONS, (SLOW, WAVE, FAST))
+            yield _Omission(text, "PtfmSurge|PtfmSway|PtfmYaw", (SLOW,))
         text = "Programs differ in the seabed friction, which relieves the anchors."
         yield _Omission(text, r"T_a\[\d+\]", (MEAN,))
+    elif model.mooring is not None and "MAP++" in header:
+        text = "The lines of the reference are quasi-static (MAP++), unlike those of the model."
+        yield _Omission(text, _TENSIONS, (SLOW, WAVE, FAST))
     elif model.mooring is not None:
         text = "The dynamics of the lines are linearised about a fixed touchdown point."
         yield _Omission(text, _TENSIONS, (WAVE, FAST))

@@ -48,8 +48,9 @@ class NotCompared:
     error: FowtioError
 
     def __str__(self) -> str:
-        reason = str(self.error).removeprefix(f"{self.files[0]}: ").rstrip(".")
-        return f"{', '.join(map(str, self.files))}: {reason}."
+        reason = str(self.error).removeprefix(str(self.files[0])).lstrip(":, ")
+        end = "" if reason.endswith((".", "?")) else "."
+        return f"{', '.join(map(str, self.files))}: {reason}{end}"
 
 
 @dataclass(frozen=True, kw_only=True)

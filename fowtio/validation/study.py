@@ -157,10 +157,14 @@ def validate_records(
     paths = [records] if isinstance(records, str | Path) else records
     inferred = infer_study(load(model), paths, Path(folder), discard=discard, tolerance=tolerance)
     validation = validate_study(inferred.study, quadratic_drag=quadratic_drag, jobs=jobs)
-    assumed = {case.name: case.assumptions for case in inferred.cases}
+    cases, comparisons = {case.name: case for case in inferred.cases}, []
+    for comparison in validation.comparisons:
+        case = cases[comparison.case]
+        is_parked = case.records[0].parked is not None
+        comparisons.append(with_assumptions(comparison, case.assumptions, is_parked))
     return replace(
         validation,
-        comparisons=tuple(with_assumptions(c, assumed[c.case]) for c in validation.comparisons),
+        comparisons=tuple(comparisons),
         not_compared=(*inferred.not_compared, *validation.not_compared),
         inferred=inferred.cases,
     )

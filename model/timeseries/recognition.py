@@ -23,6 +23,7 @@ _SAME_CLASS = 0.05  # the standard error of σ of one hour at 12 m/s; classes ar
 _HEADINGS = np.radians(np.arange(-175.0, 181.0, 5.0))
 _OBLIQUE = np.radians(7.5)  # the mean yaw and the heel in wind turn the motions by less
 _EXPLAINED = 0.6  # correlation of the motions that a heading must reach
+_HEAVE, _PITCH = 2, 4
 
 
 def harmonic_amplitudes(series: NDArray, step: float, omega: NDArray) -> NDArray:
@@ -100,24 +101,27 @@ def wave_heading(
     step: float,
     hydro: HydroCoefficients,
     mass: NDArray,
+    stiffness: NDArray,
 ) -> float | None:
     """Return the heading [rad] of long-crested waves to the nearest 5°; None if it is not evident.
 
     At wave frequencies a floater surges and sways nearly as a free body. The heading is that for
-    which the motions of this body correlate best with the recorded ones.
+    which the motions of this body correlate best with the recorded ones. A wrong sign of surge or
+    of the elevation would turn it around, so waves against x must also fit heave and pitch.
 
     Parameters
     ----------
     elevation : (t,) array
         At the origin [m].
     motions : mapping of int to (t,) array
-        Platform motions by their index; surge and sway are needed [m].
-    mass : (6, 6) array
-        Of the whole floater, about the origin.
+        Platform motions by their index; surge and sway are needed [m, rad].
+    mass, stiffness : (6, 6) array
+        Of the whole floater without its moorings, about the origin.
     """
-    if not {0, 1} <= motions.keys() or hydro.heading is None:
+    missing = np.zeros_like(elevation)
+    series = np.column_stack([elevation, *(motions.get(k, missing) for k in range(6))])
+    if not np.ptp(series[:, 1:3], axis=0).all() or hydro.heading is None:
         return None
-    series = np.column_stack([elevation, motions[0], motions[1]])
     amplitudes = np.fft.rfft(hann(len(series))[:, None] * (series - series.mean(axis=0)), axis=0)
     # The longest waves can excite resonances, and the shortest hardly move the floater.
     share = np.cumsum(np.abs(amplitudes[:, 0]) ** 2)
@@ -126,19 +130,35 @@ def wave_heading(
     omega, recorded = fourier.harmonics(len(series), step)[used], amplitudes[used, 1:]
 
     headings = _HEADINGS[headings_cover(hydro, _HEADINGS)]
-    if not len(headings) or not recorded.any() or not omega[0]:
+    if not len(headings) or not omega[0]:
         return None
     rate = 1j * omega[:, None, None]
     added_mass, damping = (
         interpolate(omega, hydro.omega, matrix)
         for matrix in (hydro.added_mass, hydro.radiation_damping)
     )
-    receptance = np.linalg.pinv(rate**2 * (mass + added_mass) + rate * damping)[:, :2]
+    impedance = rate**2 * (mass + added_mass) + rate * damping
     force = excitation_at(hydro, omega, headings) * amplitudes[used, :1]
-    expected = np.einsum("nij,hnj->hni", receptance, force)
-    sizes = np.linalg.norm(expected, axis=(1, 2)) * np.linalg.norm(recorded)
-    correlation = np.einsum("hni,ni->h", expected.conj(), recorded).real / (sizes + 1e-300)
-    if correlation.max() < _EXPLAINED:
+    free_body = np.einsum("nij,hnj->hni", np.linalg.pinv(impedance), force)
+    correlations = [_correlation(motion[:, :2], recorded[:, :2]) for motion in free_body]
+    best = int(np.argmax(correlations))
+    if correlations[best] < _EXPLAINED:
         return None
-    heading = float(headings[correlation.argmax()])
+    heading = float(headings[best])
+    if abs(heading) > np.pi / 2:
+        floating = np.einsum("nij,nj->ni", np.linalg.pinv(impedance + stiffness), force[best])
+        if any(_is_reversed(floating[:, k], recorded[:, k]) for k in (_HEAVE, _PITCH)):
+            return None
     return 0.0 if abs(heading) < _OBLIQUE and 0.0 in headings else heading
+
+
+def _correlation(expected: NDArray, recorded: NDArray) -> float:
+    """Return the correlation of two motions from their complex amplitudes."""
+    sizes = np.linalg.norm(expected) * np.linalg.norm(recorded)
+    return float(np.vdot(expected, recorded).real / sizes) if sizes else 0.0
+
+
+def _is_reversed(expected: NDArray, recorded: NDArray) -> bool:
+    """A motion that tendons restrain is much smaller than expected, and its phase tells nothing."""
+    # The median ignores resonances, where the expected motion lacks its viscous damping.
+    return bool(expected.all() and np.median((recorded / expected).real) < -0.5)

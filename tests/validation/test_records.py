@@ -15,6 +15,7 @@ from fowtio.formats.openfast.output import write_outb
 from fowtio.validation.explanation import narrowest_band
 from fowtio.validation.inference.files import find_records
 from fowtio.validation.inference.study import infer_study
+from fowtio.validation.reference.records import reference_records
 from fowtio.validation.replay import responses
 from fowtio.validation.replay.record_checks import _Channel
 from fowtio.validation.study import validate_study
@@ -147,6 +148,125 @@ def test_input_files_that_were_changed_after_the_run_are_not_used(oc4_folder, st
     ).cases
     assert (round(case.sea.height), case.origins["waves"]) == (9, "channels")
     assert "SeaState.dat" in case.remarks[0]
+
+
+def write_part(source, target, start=0.0, end=np.inf, **changes):
+    """Write a part of a record. A function changes a channel, and None removes it."""
+    series = fowtio.read_timeseries(source)
+    rows = (series.time >= start) & (series.time <= end)
+    kept = [k for k, name in enumerate(series.names) if changes.get(name, True)]
+    columns = [changes.get(series.names[k], np.copy)(series.data[rows, k]) for k in kept]
+    part = replace(
+        series,
+        time=series.time[rows] - series.time[rows][0],
+        data=np.column_stack(columns),
+        names=tuple(series.names[k] for k in kept),
+        units=tuple(series.units[k] for k in kept),
+    )
+    write_outb(part, target)
+    return target
+
+
+@pytest.fixture
+def inferred_from(oc4_folder, tmp_path):
+    deck = fowtio.load(oc4_folder / "input/operating.fst")
+    return lambda *paths: infer_study(deck, paths, tmp_path / "out")
+
+
+@pytest.mark.parametrize(
+    ("reversed_channels", "heading"),
+    [(["Wave1Elev"], 0), (["PtfmSurge"], 0), (["PtfmSurge", "PtfmPitch"], 180)],
+)
+def test_a_wrong_sign_is_no_heading(
+    reversed_channels, heading, inferred_from, oc4_folder, tmp_path
+):
+    """The mirror image of a floater in waves along x has both surge and pitch reversed."""
+    changes = dict.fromkeys(reversed_channels, np.negative)
+    record = write_part(oc4_folder / "reference/wn7_s1.outb", tmp_path / "a.outb", **changes)
+    assert np.degrees(inferred_from(record).cases[0].sea.heading) == heading
+
+
+def test_a_heading_that_the_motions_contradict_is_not_used(inferred_from, oc4_folder, storm_run):
+    shutil.copy(oc4_folder / "reference/regular.outb", storm_run / "moordyn.outb")
+    set_inputs(storm_run / "SeaState.dat", WaveMod=1, WaveHs=4, WaveTp=10, WaveDir=90)
+    (case,) = inferred_from(storm_run).cases
+    assert np.degrees(case.sea.heading) == pytest.approx(30)
+    assert "heading of 90°" in case.remarks[0]
+
+
+@pytest.mark.parametrize("name", ["op18", "op18_s2", "op18_s3"])
+def test_six_seeds_of_ten_minutes_are_one_load_case(name, inferred_from, oc4_folder, tmp_path):
+    """TurbSim and SeaState give each whole seed the nominal mean and σ."""
+    for seed in range(1, 7):
+        write_part(
+            oc4_folder / f"reference/{name}.outb",
+            tmp_path / f"s{seed}.outb",
+            600 * seed,
+            600 * (seed + 1),
+            Wind1VelX=lambda wind: 18 + 2.67 * (wind - wind.mean()) / wind.std(),
+            Wave1Elev=lambda waves: 0.9 * waves / waves.std(),
+        )
+    assert [len(case.records) for case in inferred_from(tmp_path).cases] == [6]
+
+
+def test_input_files_decide_on_seeds_without_a_wave_channel(inferred_from, storm_run, tmp_path):
+    other = shutil.copytree(storm_run, tmp_path / "other")
+    for run, start in ((storm_run, 0), (other, 700)):
+        write_part(run / "moordyn.outb", run / "moordyn.outb", start, Wave1Elev=None)
+    assert len(inferred_from(storm_run, other).cases) == 1
+    set_inputs(other / "ElastoDyn.dat", TwFADOF1=False)
+    assert len(inferred_from(storm_run, other).cases) == 2
+
+
+def test_waves_and_wind_that_were_recorded_elsewhere(oc4_folder, storm_run, tmp_path):
+    """The wind field is missing, so the power law of the model leads to the hub at 90 m."""
+    record = write_part(oc4_folder / "reference/op18.outb", storm_run / "operating.outb")
+    set_inputs(storm_run / "InflowWind.dat", WindType=5, ScaleMethod=0)
+    sheared = shutil.copytree(oc4_folder / "input", tmp_path / "model")
+    set_inputs(sheared / "InflowWind.dat", PLexp=0.14)
+    deck = fowtio.load(sheared / "operating.fst")
+    recorded = infer_study(deck, [record], tmp_path).study.cases[0].wind_speed
+    set_inputs(storm_run / "SeaState.dat", WaveHs=3.6, WaveTp=9.6, WaveElevxi="-50, 0")
+    set_inputs(storm_run / "InflowWind.dat", WindVziList=30)
+    study = infer_study(deck, [record], tmp_path).study
+    (result,) = fowtio.analyse(fowtio.build(study))
+    records = reference_records(study.references[0], result)
+    speeds = result.case.wind_speed, records.cut(records.wind)[0].mean()
+    assert speeds == pytest.approx([recorded * 3**0.14] * 2, rel=2e-3)  # rounding
+    assert study.references[0].probe == (-50, 0)
+
+
+def test_a_linked_primary_file_has_the_inputs_beside_the_link(inferred_from, oc4_folder, storm_run):
+    (storm_run / "moordyn.fst").unlink()
+    (storm_run / "moordyn.fst").symlink_to(oc4_folder / "input/moordyn.fst")
+    assert inferred_from(storm_run).study.cases[0].sea.significant_height == 9
+
+
+def test_a_deck_without_wind_does_not_calm_a_recorded_wind(inferred_from, oc4_folder, storm_run):
+    shutil.copy(oc4_folder / "reference/op18.outb", storm_run / "moordyn.outb")
+    (case,) = inferred_from(storm_run).study.cases
+    assert (round(case.wind_speed), case.parked) == (18, None)
+
+
+def test_a_wind_that_was_not_recorded_is_not_calm_air(inferred_from, oc4_folder, tmp_path):
+    source = oc4_folder / "reference/parked_0.outb"
+    for change in (None, lambda wind: wind - wind.mean()):  # the second blows across the x axis
+        with pytest.raises(ModelError, match="wind is unknown"):
+            inferred_from(write_part(source, tmp_path / "a.outb", Wind1VelX=change))
+
+
+def test_short_decays_with_odd_names(inferred_from, oc4_folder, tmp_path):
+    for end, name in ((250, "run!1"), (300, "run.HD.2"), (350, 'run"3')):
+        write_part(oc4_folder / "reference/decay_surge.outb", tmp_path / f"{name}.outb", end=end)
+    inferred = inferred_from(tmp_path)
+    assert [decay.file.stem for decay in inferred.study.decays] == ["run!1", "run.HD.2"]
+    assert "Rename it" in str(inferred.not_compared[0])
+
+
+def test_one_minute_is_inconclusive(oc4_folder, tmp_path):
+    record = write_part(oc4_folder / "reference/op18.outb", tmp_path / "a.outb", 1000, 1060)
+    validation = fowtio.validate_records(oc4_folder / "input/operating.fst", record, tmp_path)
+    assert validation.verdict == "inconclusive"
 
 
 def test_an_edited_study_is_kept(oc4_folder, tmp_path):

@@ -145,7 +145,9 @@ def named_path(folder: Path, value: str, name: str) -> Path | None:
 
 def relative_path(path: Path, folder: Path) -> Path:
     """Path from a folder, absolute when they are on different drives."""
+    # A link to an input file is not followed, because that file names others beside the link.
+    absolute = path.resolve() if path.is_dir() else path.parent.resolve() / path.name
     try:
-        return Path(os.path.relpath(path.resolve(), folder.resolve()))
+        return Path(os.path.relpath(absolute, folder.resolve()))
     except ValueError:
-        return path.resolve()
+        return absolute

@@ -59,6 +59,8 @@ class RecordSetup:
         Point whose translations were recorded, from the platform reference point [m].
     probe : (2) tuple of float
         Horizontal position of the wave probe [m].
+    wind_height : float or None
+        Height at which the wind was recorded [m]; None for that of the hub.
     """
 
     channels: tuple[ChannelName, ...] = ()
@@ -68,6 +70,7 @@ class RecordSetup:
     zero: tuple[float, float] | str | None = None
     sensor: tuple[float, float, float] = (0.0, 0.0, 0.0)
     probe: tuple[float, float] = (0.0, 0.0)
+    wind_height: float | None = None
     sheet: str = ""
 
     def __post_init__(self) -> None:

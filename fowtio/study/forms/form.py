@@ -376,7 +376,7 @@ def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tupl
         if isinstance(item, FormTable):
             rows = list(_table_lines(lines, line, items))
             written = (written or None, rows)
-        elif table := _headed_table(form, tokens(text.split("!")[0])):
+        elif table := _headed_table(form, tokens(without_comment(text))):
             item = table
             rows = list(_table_lines(lines, line - 1, items))
             written = (None, rows)
@@ -411,13 +411,19 @@ def _headed_table(form: Form, cells: Sequence[str]) -> FormTable | None:
     return table if table and 2 * matches(table) > size else None
 
 
+def without_comment(line: str) -> str:
+    """Return a line up to its first ! outside quotation marks."""
+    marks = (match for match in re.finditer(r'"[^"]*"|!', line) if match[0] == "!")
+    return line[: next((mark.start() for mark in marks), None)]
+
+
 def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_Line]:
     """Line number and cells of the lines of a table, up to a rule, the end or a named value."""
     width = 0  # of the heading
     for i in range(start, len(lines)):
         if is_comment(lines[i]) or not lines[i].strip():
             continue
-        cells = tokens(lines[i].split("!")[0])
+        cells = tokens(without_comment(lines[i]))
         named = named_value(cells)
         # Older files may have any words after END, directly below the rows that they count.
         if is_rule(lines[i]) or _END.match(lines[i]) or (cells[0] == "END" and len(cells) != width):

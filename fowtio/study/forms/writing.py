@@ -9,7 +9,15 @@ from typing import Any
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import TOKEN, is_rule, unquote
 from fowtio.formats.text import is_number, read_lines
-from fowtio.study.forms.form import Contents, Form, FormTable, Value, scan, split_table
+from fowtio.study.forms.form import (
+    Contents,
+    Form,
+    FormTable,
+    Value,
+    scan,
+    split_table,
+    without_comment,
+)
 from fowtio.study.forms.kinds import FILE_SEPARATOR
 
 
@@ -84,7 +92,7 @@ class EditedFile:
             return
         for line, text in (*zip(heading, (column, "(-)"), strict=False), *cells.items()):
             old = self._lines[line - 1]
-            end = list(TOKEN.finditer(old.split("!")[0]))[: len(header)][-1].end()
+            end = list(TOKEN.finditer(without_comment(old)))[: len(header)][-1].end()
             self._lines[line - 1] = f"{old[:end]}  {text}{old[end:]}"
 
     def remove(self, item: FormTable | Value) -> None:
@@ -131,7 +139,7 @@ class EditedFile:
 
     def _set(self, line: int, index: int, text: str) -> None:
         old = self._lines[line - 1]
-        start, end = list(TOKEN.finditer(old.split("!")[0]))[index].span()
+        start, end = list(TOKEN.finditer(without_comment(old)))[index].span()
         self._lines[line - 1] = old[:start] + text + old[end:]
 
 

@@ -305,7 +305,7 @@ def read_hull(
         raise CaseError(problems)
     if kind == "mesh":
         mesh = shape["file"]
-        data["file"] = str(relative_path(mesh.parent, path.parent) / mesh.name)
+        data["file"] = str(relative_path(mesh, path.parent))
     if kind == "spar":
         data = {"profile": _spar_profile(shape.values).tolist()}
     values = {name: dict(part.values) for name, part in tables.items()}

@@ -165,7 +165,7 @@ def comparison_document(comparison: Comparison, options: Sequence[str] = ()) -> 
     sources = [source_table(comparison), period_table(comparison)]
     tables = {case.name: case_table(comparison, case) for case in comparison.cases}
     paths = [source.path for source in comparison.sources]
-    relative = [str(relative_path(path.parent, paths[0].parent) / path.name) for path in paths]
+    relative = [str(relative_path(path, paths[0].parent)) for path in paths]
     notes = [Bullets(source.label, source.notes) for source in comparison.sources]
     return Document(
         name="comparison",

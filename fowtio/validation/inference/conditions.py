@@ -59,9 +59,21 @@ class SeaOfRecord:
 
 @dataclass(frozen=True, kw_only=True)
 class WindOfRecord:
-    """The wind at the hub: mean and σ [m/s], heading [rad], shear exponent and wind field."""
+    """The wind at the hub.
+
+    Attributes
+    ----------
+    speed, std : float
+        Mean and σ [m/s].
+    excess : float
+        By which the mean after the transient exceeds that of the whole record [m/s]. The latter is
+        closer to the wind speed for which the seed was made.
+    heading, shear, field : float, float or None, Path or None
+        Direction [rad], shear exponent and wind field.
+    """
 
     speed: float = 0.0
+    excess: float = 0.0
     std: float = 0.0
     heading: float = 0.0
     shear: float | None = None
@@ -70,8 +82,9 @@ class WindOfRecord:
     def is_like(self, other: WindOfRecord) -> bool:
         """Whether both can be seeds of one wind."""
         scatter = _MEAN_WIND_SCATTER if self.std else 0.0
+        speeds = self.speed - self.excess, other.speed - other.excess
         return (
-            isclose(self.speed, other.speed, rel_tol=_ROUNDING, abs_tol=scatter)
+            isclose(*speeds, rel_tol=_ROUNDING, abs_tol=scatter)
             and isclose(self.std, other.std, rel_tol=_INTENSITY_SCATTER)
             and isclose(self.heading, other.heading, abs_tol=_ANGLE)
             and isclose(self.shear or 0.0, other.shear or 0.0, abs_tol=_ROUNDING)
@@ -90,6 +103,10 @@ class RecordConditions:
         None in operation. Its yaw error follows from the wind and `nacelle_yaw` [rad].
     current : Current or None
         None for that of the model.
+    probe, wind_height : (float, float), float or None
+        Where the waves and the wind were recorded; see `RecordSetup`.
+    switches : mapping or None
+        The modules and degrees of freedom of the run, if its input files tell them.
     released : str
         The channel of a free decay; empty for other records.
     discard, duration : float
@@ -108,6 +125,9 @@ class RecordConditions:
     parked: Parked | None
     nacelle_yaw: float | None
     current: Current | None = None
+    probe: tuple[float, float] = (0.0, 0.0)
+    wind_height: float | None = None
+    switches: Mapping[str, int | bool] | None = None
     released: str = ""
     discard: float
     duration: float
@@ -116,18 +136,22 @@ class RecordConditions:
     excitation: str
     response: str
 
-    def is_seed_beside(self, other: RecordConditions) -> bool:
-        """Whether both records are seeds of one load case.
+    def is_like(self, other: RecordConditions) -> bool:
+        """Whether both have random waves or wind that differ only by their sampling scatter."""
+        if not (self.sea and other.sea and self.wind and other.wind):
+            return False
+        is_random = bool(self.wind.std or self.sea.kind in (WHITE_NOISE, IRREGULAR))
+        return is_random and self.sea.is_like(other.sea) and self.wind.is_like(other.wind)
+
+    def has_setup_of(self, other: RecordConditions) -> bool:
+        """Whether both runs can have differed in their waves and wind alone.
 
         Two responses to the same waves and wind come from different models or conditions.
         """
-        if not (self.sea and other.sea and self.wind and other.wind):
-            return False
         return (
-            self.sea.is_like(other.sea)
-            and self.wind.is_like(other.wind)
-            and bool(self.wind.std or self.sea.kind in (WHITE_NOISE, IRREGULAR))
-            and (self.parked, self.current) == (other.parked, other.current)
+            (self.parked, self.current) == (other.parked, other.current)
+            and (self.probe, self.wind_height) == (other.probe, other.wind_height)
+            and (not self.switches or not other.switches or self.switches == other.switches)
             and isclose(self.nacelle_yaw or 0.0, other.nacelle_yaw or 0.0, abs_tol=_ANGLE)
             and isclose(self.duration, other.duration, rel_tol=0.5)
             and self.excitation != other.excitation

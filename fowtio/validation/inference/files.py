@@ -14,7 +14,7 @@ from fowtio.formats.text import find_paths
 # These name a whole record even if they are damaged. HAWC2 and Bladed have further files beside.
 _RECORD_SUFFIXES = (".outb", ".sel", ".$pj")
 _AMBIGUOUS_SUFFIXES = (".out", ".csv", ".tsv", ".xlsx", ".nc")  # WAMIT also writes .out files
-_OF_MODULE = re.compile(r"\.(AD|BD\d|HD|IfW|MAP|MD|SD|SeaSt|SrvD|UA)\.|^Line\d+\.out$")
+_OF_MODULE = re.compile(r"(\.(AD|BD\d|HD|IfW|MAP|MD|SD|SeaSt|SrvD|UA)(\..+)?|^Line\d+)\.out$")
 
 
 def find_records(paths: Sequence[str | Path]) -> list[Path]:

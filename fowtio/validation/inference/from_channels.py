@@ -41,6 +41,8 @@ TELLING_CHANNELS = {
 }
 _STILL_WATER = 0.002  # m, σ of the elevation
 _CALM = 0.1  # m/s
+_TURNING = 0.1  # rad/s
+_HEELED = np.radians(0.5)  # downwind; the weight of a rotor heels a floater upwind
 _STEADY = 1e-3  # turbulence intensity
 _OPERATING_WINDS = 3.0, 25.5  # m/s, usual cut-in and cut-out
 _IDLING_TIP_SPEED = 1.5  # over the wind speed; turbines operate above 3
@@ -79,13 +81,18 @@ def channel_conditions(record: Record, model: Model, discard: float | None) -> R
     _require_stationary(settled, record.step)
 
     origins = {"current": ASSUMED}
-    wind = _wind(settled, origins)
+    wind = _wind(settled, record, origins)
     sea = _sea(settled, record.step, model, origins)
     is_calm = wind is not None and not wind.speed
     released = _released(record.values, model) if is_calm else ""
+    remarks = []
+    if is_calm and _is_turning(settled):
+        remarks.append("The rotor turns in calm air, whereas that of the model stands still.")
     if sea is None and released:
         sea, origins["waves"] = SeaOfRecord(), ASSUMED
     origins["yaw error"] = CHANNELS if "NacYaw" in settled else ASSUMED
+    inputs = [record.values[name] for name in (WAVE, WIND) if name in record.values]
+    varying = [values for values in inputs if np.ptp(values)]
     return RecordConditions(
         file=Path(record.source),
         sea=sea,
@@ -96,7 +103,8 @@ def channel_conditions(record: Record, model: Model, discard: float | None) -> R
         discard=float(discard),
         duration=float(end - start),
         origins=origins,
-        excitation=_digest(record.values.get(name, np.empty(0)) for name in (WAVE, WIND)),
+        remarks=tuple(remarks),
+        excitation=_digest(varying or record.values.values()),
         response=_digest(record.values.values()),
     )
 
@@ -118,14 +126,19 @@ def _require_stationary(channels: Channels, step: float) -> None:
         raise ModelError(f"its wind is a gust, a step or a ramp, but {remedy}")
 
 
-def _wind(channels: Channels, origins: dict[str, str]) -> WindOfRecord | None:
-    """Return the wind; None if it is not recorded although the rotor turns."""
+def _is_turning(channels: Channels) -> bool:
+    return "RotSpeed" in channels and bool(abs(channels["RotSpeed"].mean()) > _TURNING)
+
+
+def _wind(channels: Channels, record: Record, origins: dict[str, str]) -> WindOfRecord | None:
+    """Return the wind of the settled channels; None if it acts but is not recorded."""
     origins["wind"] = CHANNELS if WIND in channels else ASSUMED
     origins["wind direction"] = CHANNELS if WIND_Y in channels else ASSUMED
     origins["wind shear"] = ASSUMED
     if WIND not in channels:
-        is_turning = "RotSpeed" in channels and abs(channels["RotSpeed"].mean()) > 0.1
-        return None if is_turning else WindOfRecord()
+        is_heeled = np.mean(channels.get("PtfmPitch", 0.0)) > _HEELED
+        is_pushed = is_heeled and "AeroDyn" in record.description
+        return None if is_pushed or _is_turning(channels) else WindOfRecord()
     velocity = channels[WIND] + 1j * channels.get(WIND_Y, 0.0)
     if velocity.std() > max(abs(velocity.mean()), _CALM):
         return None  # this is the lateral turbulence of a wind across the x axis
@@ -137,7 +150,11 @@ def _wind(channels: Channels, origins: dict[str, str]) -> WindOfRecord | None:
         heading = 0.0
     along = (velocity * np.exp(-1j * heading)).real
     is_steady = along.std() < _STEADY * along.mean()
-    return WindOfRecord(speed=along.mean(), std=0.0 if is_steady else along.std(), heading=heading)
+    if is_steady:
+        return WindOfRecord(speed=along.mean(), heading=heading)
+    whole = record.values[WIND] + 1j * record.values.get(WIND_Y, 0.0)
+    excess = along.mean() - abs(whole.mean())
+    return WindOfRecord(speed=along.mean(), excess=excess, std=along.std(), heading=heading)
 
 
 def _sea(
@@ -151,7 +168,8 @@ def _sea(
         return SeaOfRecord()
 
     motions = {k: channels[name] for k, name in enumerate(PLATFORM) if name in channels}
-    estimate = wave_heading(elevation, motions, step, model.hydro, model.rigid_mass)
+    body = model.hydro, model.rigid_mass, model.rigid_stiffness
+    estimate = wave_heading(elevation, motions, step, *body)
     origins["wave heading"] = ASSUMED if estimate is None else CHANNELS
     heading = estimate or 0.0
     if regular := sinusoid(elevation, step):
@@ -214,12 +232,14 @@ def _released(channels: Channels, model: Model) -> str:
     if not deviations:
         return ""
     name = max(deviations, key=lambda name: deviations[name][0])
-    if (
-        deviations[name][0] < 0.5 * deviations[name].max()
-    ):  # in a basin, the floater is pulled first
+    # In a basin, the floater is pulled first.
+    if deviations[name][0] < 0.5 * deviations[name].max():
         name = max(deviations, key=lambda name: deviations[name].max())
     after_release = deviations[name][deviations[name].argmax() :]
     if after_release[0] < _SMALLEST_RELEASE or len(after_release) < len(deviations[name]) / 2:
         return ""
+    if WAVE in channels:
+        return name
+    # Waves that were not recorded would keep the motion up.
     peaks = np.array([part.max() for part in np.array_split(after_release, 6)])
     return name if np.all(peaks[2:] < peaks[:-2] + 0.02 * peaks[0]) else ""

@@ -6,7 +6,7 @@ Each module is read by itself, because a copied folder of results often lacks sh
 from __future__ import annotations
 
 from dataclasses import replace
-from math import isclose
+from math import isclose, remainder, tau
 from pathlib import Path
 
 import numpy as np
@@ -33,7 +33,9 @@ from model.environment.sea import SeaState, wave_spectrum
 from model.turbine.aero.aerodynamics import Parked
 
 _SEA_MISMATCH = 0.1  # relative, at least; second-order waves and cut-offs change a sea by less
-_WIND_MISMATCH = 0.12  # relative; the recorded wind may be that of another height than the hub's
+_WIND_MISMATCH = 0.12  # relative; a record may cover only a part of its wind field
+_HEADING_MISMATCH = np.radians(25.0)  # a floater in a cross wind yaws by less
+_AT_HUB = 0.03  # of the hub height; the mean wind speed then differs by 0.5 %
 _MODULES = ("CompElast", "CompSub", "CompMooring")
 _DOFS = (
     *("PtfmSgDOF", "PtfmSwDOF", "PtfmHvDOF", "PtfmRDOF", "PtfmPDOF", "PtfmYDOF"),
@@ -48,7 +50,8 @@ def with_inputs(conditions: RecordConditions, primary: Path, model: Model) -> Re
         try:
             conditions = with_part(conditions, primary, model)
         except FowtioError as error:
-            remark = f"The input files are not used for the {subject}: {error}."
+            remark = f"The input files are not used for the {subject}: {error}"
+            remark += "" if remark.endswith((".", "?")) else "."
             conditions = replace(conditions, remarks=(*conditions.remarks, remark))
     return conditions
 
@@ -60,6 +63,10 @@ def _known(conditions: RecordConditions, *names: str) -> RecordConditions:
 def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
     water, recorded = read_deck_sea(primary), conditions.sea
     conditions = _known(replace(conditions, current=water.current or Current()), "current")
+    probe = water.input.number("WaveElevxi", 0.0), water.input.number("WaveElevyi", 0.0)
+    conditions = replace(conditions, probe=probe)
+    if water.current and not water.current.still:
+        conditions = replace(conditions, released="")  # the floater drifts to its mean position
     if water.sea is None:  # the waves came from a routine, or from a file that is missing
         return conditions
     sea = replace(_described([water.sea, *water.more_seas], model.time_scale), deck=primary)
@@ -71,6 +78,14 @@ def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> Reco
                 f"{water.input.path.name} gives 4σ = {sea.height:.3g} m and a median period of"
                 f" {sea.period:.3g} s, but the record has {recorded.height:.3g} m and"
                 f" {recorded.period:.3g} s"
+            )
+        has_one_heading = not (sea.spreading or water.more_seas)
+        is_evident = conditions.origins.get("wave heading") == CHANNELS and not any(probe)
+        turn = abs(remainder(sea.heading - recorded.heading, tau))
+        if has_one_heading and is_evident and turn > _HEADING_MISMATCH:
+            raise ModelError(
+                f"{water.input.path.name} gives a heading of {np.degrees(sea.heading):.0f}°, but"
+                f" surge and sway show {np.degrees(recorded.heading):.0f}°"
             )
     released = conditions.released if sea.kind == STILL else ""
     conditions = replace(conditions, sea=sea, released=released)
@@ -105,11 +120,21 @@ def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> Rec
     hub, field = HubWind(), None
     if main.integer("CompInflow") and main.integer("CompAero"):
         inflow = read_inflowwind(main.file("InflowFile"))
-        if recorded and is_recorded and inflow.field and not inflow.field.is_file():
-            return _with_direction(conditions, recorded, inflow.heading)  # fields are often deleted
-        hub, field = inflow.at_hub(model.structure.hub_height, main.number("TMax")), inflow.field
+        hub_height = model.structure.hub_height
+        height = inflow.input.number("WindVziList", hub_height)
+        if is_recorded and height > 0 and not isclose(height, hub_height, rel_tol=_AT_HUB):
+            conditions = replace(conditions, wind_height=height)
+        height_ratio = hub_height / (conditions.wind_height or hub_height)
+        try:
+            hub, field = inflow.at_hub(hub_height, main.number("TMax")), inflow.field
+        except FormatError:  # wind files are large, and often deleted
+            if not (recorded and is_recorded):
+                raise
+            at_hub = replace(recorded, speed=recorded.speed * height_ratio**model.shear)
+            return _with_direction(conditions, at_hub, inflow.heading)
         if recorded and is_recorded:
-            along_x = hub.speed * np.cos(hub.heading), recorded.speed * np.cos(recorded.heading)
+            expected = hub.speed / height_ratio**hub.shear
+            along_x = expected * np.cos(hub.heading), recorded.speed * np.cos(recorded.heading)
             allowed = _WIND_MISMATCH * hub.speed + recorded.std / 2
             if not isclose(*along_x, abs_tol=allowed) or (recorded.std and not hub.std):
                 raise ModelError(
@@ -131,7 +156,7 @@ def _with_direction(
 ) -> RecordConditions:
     """Complete a wind of which only the component along x may have been recorded."""
     if conditions.origins["wind direction"] == CHANNELS:
-        return conditions
+        return replace(conditions, wind=recorded)
     share = abs(np.cos(heading))
     if share < 0.5:
         return replace(conditions, wind=None)
@@ -152,7 +177,8 @@ def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> Re
         elif conditions.wind and conditions.wind.speed:
             parked = None
     if parked is not None:
-        parked = replace(parked, idling=turbine.state != "parked", azimuth=turbine.azimuth)
+        if turbine.state in ("parked", "idling"):
+            parked = replace(parked, idling=turbine.state == "idling", azimuth=turbine.azimuth)
         if origins["blade pitch"] != CHANNELS and turbine.held_pitch is not None:
             parked = replace(parked, blade_pitch=turbine.held_pitch)
             conditions = _known(conditions, "blade pitch")
@@ -161,12 +187,14 @@ def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> Re
 
 def _with_switches(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
     """Remark on modules and degrees of freedom in which the run differs from the model's deck."""
-    if model.source is None or model.source.deck is None:
-        return conditions
     try:
-        of_run, of_model = _switches(primary), _switches(model.source.deck.path)
+        of_run = _switches(primary)
     except FormatError:
         return conditions  # the remark on the rotor names the file
+    conditions = replace(conditions, switches=of_run)
+    if model.source is None or model.source.deck is None:
+        return conditions
+    of_model = _switches(model.source.deck.path)
     differing = [f"{name} {value}" for name, value in of_run.items() if value != of_model[name]]
     if not differing:
         return conditions

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from itertools import count, takewhile
+from itertools import count, product, takewhile
 from math import remainder, tau
 from pathlib import Path
 from typing import Any
@@ -174,6 +174,8 @@ def infer_study(
 
 
 def _conditions(file: Path, study: Study, model: Model, discard: float | None) -> RecordConditions:
+    if '"' in str(file):
+        raise ModelError("a study cannot name a file with a quotation mark. Rename it")
     record = read_record(file, RecordSetup(channels=study.channels), TELLING_CHANNELS)
     conditions = replace(channel_conditions(record, model, discard), file=file)
     if primary := primary_file(file):
@@ -194,14 +196,11 @@ def _conditions(file: Path, study: Study, model: Model, discard: float | None) -
 
 def _cases(records: Sequence[RecordConditions]) -> list[InferredCase]:
     """Group the seeds, and order the groups by wind speed and sea state."""
-    groups: list[list[RecordConditions]] = []
     # The first record of a group gives its sea, so those with input files come first.
-    for record in sorted(records, key=lambda record: record.current is None):
-        matching = (group for group in groups if all(map(record.is_seed_beside, group)))
-        if group := next(matching, None):
-            group.append(record)
-        else:
-            groups.append([record])
+    groups = [[record] for record in sorted(records, key=lambda record: record.current is None)]
+    groups = _merged(groups, share=1.0)
+    # Among many short seeds, the two most extreme ones often differ by more than the usual scatter.
+    groups = _merged(groups, share=0.6)
     cases = sorted(map(_case, groups), key=lambda c: (c.wind.speed, c.sea.period, c.sea.height))
     uses = Counter[str]()
     for k, case in enumerate(cases):
@@ -209,6 +208,21 @@ def _cases(records: Sequence[RecordConditions]) -> list[InferredCase]:
         if uses[case.name] > 1:
             cases[k] = replace(case, name=f"{case.name}_no{uses[case.name]}")
     return cases
+
+
+def _merged(groups: list[list[RecordConditions]], share: float) -> list[list[RecordConditions]]:
+    """Join groups with one set-up if at least a share of the pairs of their records are alike."""
+    merged: list[list[RecordConditions]] = []
+    for group in groups:
+        for earlier in merged:
+            pairs = list(product(earlier, group))
+            alike = sum(a.is_like(b) for a, b in pairs)
+            if alike >= share * len(pairs) and all(a.has_setup_of(b) for a, b in pairs):
+                earlier.extend(group)
+                break
+        else:
+            merged.append(list(group))
+    return merged
 
 
 def _case(records: Sequence[RecordConditions]) -> InferredCase:
@@ -314,6 +328,10 @@ def _reference_row(case: InferredCase, folder: Path, tolerance: float) -> dict[s
         "discard": max(record.discard for record in case.records),
         "tolerance": tolerance,
     }
+    if any(case.records[0].probe):
+        row["probe"] = case.records[0].probe
+    if case.records[0].wind_height:
+        row["wind_height"] = case.records[0].wind_height
     fields = [record.wind.field for record in case.records if record.wind and record.wind.field]
     if len(fields) == len(case.records):
         row["wind_fields"] = _file_list(fields, folder)

@@ -84,6 +84,8 @@ class Records:
         Wave elevation [m] of the whole records; zero if the files lack it.
     wind, wind_x, thrust : list of (t,) arrays, or None
         Hub wind speed along the mean wind and along x [m/s], and aerodynamic thrust [N].
+    wind_height : float or None
+        Height of `wind_x` [m], if it is not that of the hub.
     rotor : dict of str to list of (t,) arrays
         Rotor speed [rad/s], blade pitch [rad], torque of the air and of the generator [N m], as far
         as the files have them.
@@ -112,6 +114,7 @@ class Records:
     waves: list[np.ndarray]
     wind: list[np.ndarray] | None
     wind_x: list[np.ndarray] | None
+    wind_height: float | None = None
     thrust: list[np.ndarray] | None
     rotor: dict[str, list[np.ndarray]]
     names: tuple[str, ...]
@@ -174,6 +177,8 @@ def reference_records(
         wind_heading=result.point.operation.wind_heading,
         time_scale=result.model.time_scale,
     )
+    if reference.wind_height and records.wind:
+        records = _with_wind_at_hub(records, reference.wind_height, result)
     _check_scale(records.files[0], records.waves[0], records.step, reference, result)
     if not records.names:
         raise ModelError(
@@ -181,6 +186,14 @@ def reference_records(
             f" Assign its channels ({', '.join(each[0].names_in_file[:20])}) in table CHANNELS"
         )
     return replace(records, findings=(*records.findings, *findings))
+
+
+def _with_wind_at_hub(records: Records, height: float, result: LoadCaseResult) -> Records:
+    """Raise the mean wind from a height [m] to the hub; the turbulence has the same σ there."""
+    shear = result.model.shear if result.case.shear is None else result.case.shear
+    gain = (result.point.structure.hub_height / height) ** shear - 1
+    wind = [speed + gain * speed.mean() for speed in records.wind or ()]
+    return replace(records, wind=wind, wind_height=height)
 
 
 def records_of(

@@ -65,7 +65,8 @@ def _field_and_start(
     lateral = -point.turbine.frame.inverse.position[1]
     require_rotor_inside(field, point.structure.rotor.diameter, lateral)
     hub = records.wind_x[k] if records.wind_x else None
-    on_tower = replace(field, y=field.y - lateral)
+    height = records.wind_height or field.hub_height
+    on_tower = replace(field, y=field.y - lateral, hub_height=height)
     return field, start_in_field(on_tower, hub, records.step, point.operation.wind_heading)[0]
 
 
