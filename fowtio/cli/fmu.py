@@ -141,7 +141,7 @@ def simulate(
         float | None, option("uncompared start of an FMU [s]; default: 2000, at most half")
     ] = None,
     start: Annotated[
-        list[str] | None, option("parameter of an FMU and its value, such as Sea.Hs=3; repeatable")
+        list[str] | None, option("parameter of an FMU in SI units, such as Sea.Hs=3; repeatable")
     ] = None,
     figures: Annotated[bool, option("draw figures")] = True,
 ) -> Document:
@@ -178,7 +178,9 @@ def simulate(
     from fowtio.validation.fmu.report import simulation_document, write_simulation
 
     of_study = "case seed wind release gust wind_step shutdown"
-    refuse_options(context, of_study, "it needs a study; an FMU takes --start")
+    refuse_options(
+        context, of_study, "it needs a study; an FMU takes --inputs, or --start Initial.Heave=3"
+    )
     log.info("simulating")
     simulation = simulate_fmu(
         path,

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from functools import partial
+from itertools import combinations
+from math import isclose
 from typing import Any
 
 import numpy as np
@@ -25,9 +27,11 @@ from fowtio.report.quantities import panel_label
 from fowtio.report.table import ROW, Table, columns
 from fowtio.results.simulation import HUB_WIND
 from model.loads.channels import MOTION_CHANNELS
-from model.timeseries.decay import free_decay
+from model.timeseries.decay import Decay, free_decay
 
 _FEWEST_PERIODS = 4  # fewer hardly separate linear from quadratic damping
+_SAME_PERIOD = 0.01  # relative
+_NO_DAMPING = 1e-3  # damping ratio; the fit of a purely quadratic damping leaves less
 _DECIMALS = 8  # of curves; the axis of a constant channel would magnify its rounding noise
 _OF_FLOATER = ("PtfmSurge", "PtfmPitch", "TwrBsMyt", "NcIMUTAxs")
 _OF_ROTOR = (HUB_WIND, "RotSpeed", "BldPitch1", "RtAeroFxh")
@@ -37,13 +41,13 @@ def event_document(
     event: Event, case: LoadCase, series: TimeSeries, seed: int, alerts: Sequence[Alert] = ()
 ) -> Document:
     """Return the report of a time series that begins with an event, from any program."""
-    stem = f"{event.name}_{safe_name(case.name)}"
+    released = list(event.offsets) if isinstance(event, Release) else []
+    stem = "_".join([event.name, *released, safe_name(case.name)])
     if has_waves(case):
         stem += f"_seed{seed}"
     wind = f"steady wind of {case.wind_speed:g} m/s" if case.wind_speed else "calm air"
     water = f"the waves of load case {case.name}" if has_waves(case) else "still water"
     title = f"{event.name.replace('_', ' ').capitalize()}, starting in {wind} and {water}"
-    released = list(event.offsets) if isinstance(event, Release) else []
     wanted = [MOTION_CHANNELS[dof][0] for dof in released]
     wanted += [*_OF_ROTOR, *_OF_FLOATER] if case.wind_speed else _OF_FLOATER
     shown = [name for name in dict.fromkeys(wanted) if name in series.names]
@@ -134,9 +138,24 @@ def _decays(series: TimeSeries, dofs: Sequence[str]) -> tuple[Mapping[str, Any],
             "linear_damping": decay.linear,
             "quadratic_damping": decay.quadratic / _to_si(series, name),
         }
-        sentences.append(
-            f"The period of {dof} is {decay.period:.4g} s. Its damping ratio is"
-            f" {100 * decay.linear:z.2f} % (linear), plus {100 * decay.quadratic:z.2f} % per"
-            f" {series.unit(name)} of amplitude (quadratic)."
-        )
+        sentences.append(_decay_text(dof, decay, series.unit(name)))
+    for (first, a), (second, b) in combinations(fits.items(), 2):
+        if isclose(a["period_s"], b["period_s"], rel_tol=_SAME_PERIOD):
+            sentences.append(f"The equal periods of {first} and {second} may be those of one mode.")
     return fits, sentences
+
+
+def _decay_text(dof: str, decay: Decay, unit: str) -> str:
+    first, last = 100 * decay.damping([decay.start, decay.end])
+    text = (
+        f"The period of {dof} is {decay.period:.4g} s. Its damping ratio is"
+        f" {100 * decay.linear:z.2f} % (linear), plus {100 * decay.quadratic:z.2f} % per"
+        f" {unit} of amplitude (quadratic). This gives {first:.2f} % at {decay.start:.3g} {unit}"
+        f" and {last:.2f} % at {decay.end:.3g} {unit}."
+    )
+    if decay.linear < -_NO_DAMPING:
+        text += (
+            " The linear part is negative, so the fit holds only between these amplitudes. A"
+            " controller can cause this, or the drag of another mode that the release has excited."
+        )
+    return text

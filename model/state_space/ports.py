@@ -349,11 +349,15 @@ def _fairlead_forces(system: System, state: MooringState, mooring: MooringSystem
 
 
 def fairlead_points(mooring: MooringSystem, state: MooringState) -> list[ConnectionPoint]:
-    """Return the fairleads as points, with the forces of the lines in a mean position."""
+    """Return the fairleads as points, with the forces of the lines in a mean position.
+
+    Each has the number of its line. A line that ends at a bridle or a clump weight has none.
+    """
     forces = fairlead_forces(mooring, state.offset)
     return [
         ConnectionPoint(name=f"fairlead{k + 1}", position=mooring.position[end], force=forces[k])
         for k, end in enumerate(mooring.end_b)
+        if mooring.point_kind[end] == "vessel"
     ]
 
 

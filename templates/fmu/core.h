@@ -635,7 +635,9 @@ static const char *fw_outside(fw_model *m)
     if (d->drag.elements && !fw_drag_is_quadratic(m) && fw_linear_drag_fails(m))
         return "The linear drag of the hull is wrong by more than a factor of 2 in this motion; set Settings.LinearDrag to 0.";
     for (k = 0; k < d->reaches; k++)
-        if (fabs(fw_row(m, d->deviation[k])) > d->reach[k]) return "A motion has left the range in which the model is nearly linear.";
+        if (fabs(fw_row(m, d->deviation[k])) > d->reach[k])
+            return "A motion has left the range in which the model is nearly linear: a rotation of 15 deg, a heave of 10 m, "
+                   "or the offset at which the linear mooring force errs by a quarter.";
     for (k = 0; k < 2 && d->tension.count; k++) {
         const double cell = (fw_row(m, d->tension.offset[k]) - d->tension.first[k]) / d->tension.step[k];
         if (cell < 0.0 || cell > d->tension.cells) return "The offset has left the table of the line tensions.";

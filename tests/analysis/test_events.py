@@ -173,7 +173,7 @@ def test_the_command_takes_degrees_and_reports_the_decay(cli, tmp_path):
     assert decay["quadratic_damping"] == pytest.approx(expected.quadratic, rel=REQUIRED)
     start = report["extremes"]["PtfmPitch"]["start"]
     assert start == pytest.approx(expected.offset + np.radians(4), rel=0.01)
-    assert (tmp_path / "figures/release_still_water.png").is_file()
+    assert (tmp_path / "figures/release_pitch_still_water.png").is_file()
 
 
 @pytest.mark.extended

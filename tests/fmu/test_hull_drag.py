@@ -176,6 +176,13 @@ def test_the_range_of_linearised_forces(storm, inputs, start, in_range):
         assert runner.run(1, 0.1, inputs, ["Status.InRange"], start)[-1, 0] == in_range
 
 
+def test_a_release_in_degrees_is_refused_and_a_large_one_is_reported(storm):
+    with pytest.raises(fowtio.ModelError, match=r"0\.5 rad"):
+        fowtio.simulate_fmu(storm.files["2.0"], duration=1.0, start={"Initial.Pitch": 4.0})
+    large = fowtio.simulate_fmu(storm.files["2.0"], duration=1.0, start={"Initial.Pitch": 0.4})
+    assert [alert.code for alert in large.alerts] == ["fmu_range"]
+
+
 def test_waves_raise_the_mean_drag_of_a_current(oc4, tmp_path):
     """In the exported sea, and in almost the same one, which has the drag of the actual flow."""
     case = replace(oc4.named_case("storm"), current=fowtio.Current(depth_independent=0.5))

@@ -13,6 +13,7 @@ from fowtio.export.fmu.report import export_document
 from fowtio.export.fmu.simulation.runner import Runner
 from model.dynamics.force import ConstantMatrices
 from model.mooring.system import mooring_state
+from model.state_space.ports import fairlead_points
 from model.state_space.state_space import transfer_functions
 
 pytestmark = pytest.mark.extended
@@ -100,6 +101,15 @@ def test_fairlead_forces_from_outside_keep_their_levers(oc4, tmp_path):
     gain = transfer_functions(space, [1e-3])[0]  # a hundredth of the natural frequency
     compliance = gain[space.outputs.index("PtfmYaw"), space.inputs.index("wave_force_zz")]
     assert 1 / abs(compliance) == pytest.approx(state.fairlead_horizontal @ radius, rel=0.01)
+
+
+def test_only_lines_that_end_on_the_hull_have_fairleads(oc4_folder):
+    """The forces of the fairleads add up to that of the whole mooring."""
+    mooring = fowtio.build(oc4_folder.parent / "scorecard/semitaut_5mw/main.fst").mooring
+    state = mooring_state(mooring, np.array([5.0, 2.0, 0.0, 0.0, 0.0, 0.0]))
+    points = fairlead_points(mooring, state)
+    assert len(points) < len(mooring.end_b)
+    assert sum(point.force for point in points) == pytest.approx(state.force[:3])
 
 
 def test_still_water_is_reported(oc4_folder, tmp_path):

@@ -114,7 +114,7 @@ def accuracy_alerts(errors: list[ChannelError]) -> Iterator[Alert]:
     worst = {e.channel: e for e in sorted(errors, key=lambda e: e.excess) if e.excess > 1}
     listed = "; ".join(
         f"{e.channel} by {100 * e.error:.1f} % and {100 * e.fatigue_error:.1f} % at "
-        f"{e.wind_speed:g} m/s with the inputs {e.waves}"
+        f"{e.wind_speed:g} m/s"
         for e in sorted(worst.values(), key=lambda e: -e.excess)[:_LISTED]
     )
     if worst:
@@ -125,7 +125,7 @@ def accuracy_alerts(errors: list[ChannelError]) -> Iterator[Alert]:
             f"more than {100 * TOLERANCE:g} %, or, weighted for fatigue, by more than "
             f"{100 * FATIGUE_TOLERANCE:g} %: {listed}.",
             remedy="Take these channels from fowtio run. Check the damping of the modes and the "
-            "hydrodynamic coefficients, and export without --order.",
+            "hydrodynamic coefficients. If you gave --order, raise it.",
         )
     for part, (what, remedy) in _NOT_COMPARED.items():
         parts = dict(sorted(((e.channel, getattr(e, part)) for e in errors), key=lambda p: p[1]))

@@ -129,7 +129,7 @@ def check_fmu(exported: Exported) -> list[Finding]:
 
 def check_releases(exported: Exported, path: Path) -> Finding:
     """Release every initial value of the binary, and name the one with the largest error."""
-    with Runner(path) as runner:
+    with Runner(path, silent=True) as runner:
         errors = release_errors(exported, runner)
     worst = max(errors, key=errors.__getitem__)
     text = f"largest error {100 * errors[worst]:.1f} % ({worst})"
@@ -172,7 +172,7 @@ def _simulations(exported: Exported, path: Path) -> Iterator[Finding]:
 
 def check_inputs(exported: Exported, path: Path) -> Finding:
     """Drive every input of the binary; name those whose response is wrong, or else the worst."""
-    with Runner(path) as runner:
+    with Runner(path, silent=True) as runner:
         responses = input_responses(exported, runner, _linear_channels(exported), _STEADY)
     ranked = sorted(responses, key=lambda response: -response.error)
     failed = [response for response in ranked if not response.error <= INPUT_TOLERANCE]
@@ -336,7 +336,7 @@ def compare_responses(
     inputs = {input_name(column)[0]: amplitude for column, amplitude in columns.items()}
     channels = _linear_channels(exported)
     slowest = -np.linalg.eigvals(space.a).real.max()
-    with Runner(path) as runner:
+    with Runner(path, silent=True) as runner:
         if slowest * LONGEST_START > DECAY or not exported.description.linear:
             periods = int(np.ceil(DECAY / max(slowest, DECAY / LONGEST_START) / REPEAT))
             fmu = _simulated_raos(runner, inputs, list(channels.values()), lines, periods)

@@ -17,6 +17,7 @@ from model.state_space.state_space import ModalForm, StateSpace, modal_form
 
 DEFAULT_STOP = 600.0  # s, end of the default experiment
 LARGEST_PART = 0.1  # s: longest part of a step while sea or wind change inside it
+_LARGEST_ANGLE = 0.5  # rad; a larger initial angle was probably meant in degrees
 MAX_SEED = 2**31 - 1
 WIND_MEMORY = 60.0  # s: the operating point follows the wind with this time constant
 SEAS = {"Sea": "internal sea", "Swell": "second internal sea"}
@@ -554,6 +555,8 @@ def _initial_parameters(space: StateSpace) -> list[FmuVariable]:
             unit=si_unit(unit),
             description=f"{state.replace('_', ' ')} at the start, deviation from the mean",
             start=0.0,
+            low=-_LARGEST_ANGLE if unit == "rad" else None,
+            high=_LARGEST_ANGLE if unit == "rad" else None,
         )
         for state, unit in zip(space.initial_names, space.initial_units, strict=True)
     ]

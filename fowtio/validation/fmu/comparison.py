@@ -8,7 +8,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import Alert
+from fowtio.alerts import WARNING, Alert
 from fowtio.errors import FormatError, ModelError
 from fowtio.export.fmu.simulation.simulate import Simulation, run_fmu
 from fowtio.formats.series.channels import NOTE, WAVE, ChannelFinding
@@ -60,7 +60,7 @@ class ComparedSimulation(Simulation):
     matches : tuple of ChannelMatch
         One for each channel that moves in it.
     alerts : tuple of Alert
-        Remarks on the reference.
+        On the valid range of the FMU, and on the reference.
     """
 
     discard: float
@@ -144,7 +144,22 @@ def simulate_fmu(
     )
     if discard is None:
         discard = min(DISCARD, float(simulation.time[-1]) / 2)
-    return compare_simulation(simulation, discard)
+    compared = compare_simulation(simulation, discard)
+    return replace(compared, alerts=(*_range_alerts(simulation), *compared.alerts))
+
+
+def _range_alerts(simulation: Simulation) -> Iterator[Alert]:
+    if "Status.InRange" not in simulation.names:
+        return
+    is_outside = simulation.values[:, simulation.names.index("Status.InRange")] < 0.5
+    if is_outside.any():
+        yield Alert(
+            severity=WARNING,
+            code="fmu_range",
+            message=f"The FMU is outside its valid range for {100 * is_outside.mean():.3g} % of"
+            f" the time, first at {simulation.time[is_outside][0]:g} s. Its log gives the reason.",
+            remedy="Export a load case that is closer to these conditions, or simulate the study.",
+        )
 
 
 def compare_simulation(simulation: Simulation, discard: float) -> ComparedSimulation:

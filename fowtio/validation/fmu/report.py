@@ -116,12 +116,13 @@ def _match_table(simulation: ComparedSimulation) -> Table:
 
 def _statistics_table(simulation: ComparedSimulation) -> Table:
     rows = []
-    means, stds = simulation.values.mean(axis=0), simulation.values.std(axis=0)
-    for name, unit, mean, std in zip(simulation.names, simulation.units, means, stds, strict=True):
+    outputs = zip(simulation.names, simulation.units, simulation.values.T, strict=True)
+    for name, unit, in_si in outputs:
         shown, factor = _shown_unit(unit, name)
-        rows.append((name, shown, mean * factor, std * factor))
-    heads = columns(f"Output | Unit | Mean [{ROW}] | σ [{ROW}]")
-    title = "Mean and standard deviation"
+        values = factor * in_si
+        rows.append((name, shown, values.mean(), values.std(), values.min(), values.max()))
+    heads = columns(f"Output | Unit | Mean [{ROW}] | σ [{ROW}] | Minimum [{ROW}] | Maximum [{ROW}]")
+    title = "Statistics"
     return Table(name="statistics", title=title, columns=heads, rows=tuple(rows))
 
 

@@ -43,14 +43,18 @@ def need_fmpy():
 class Runner:
     """An unpacked FMU, used as a context manager.
 
+    Each message of the FMU is logged once as a warning, unless it is `silent`.
+
     Raises
     ------
     FormatError
         The file is no FMU.
     """
 
-    def __init__(self, path: str | Path):
+    def __init__(self, path: str | Path, *, silent: bool = False):
         fmpy = need_fmpy()
+        self._silent = silent
+        self._logged: set[str] = set()
         self.path = Path(path)
         if not self.path.exists():
             raise FormatError(path, hint="The file does not exist; check its name and folder")
@@ -195,8 +199,10 @@ class Runner:
             raise ModelError(f"{self.path}: {error} {''.join(messages[-1:])}") from None
         finally:
             instance.freeInstance()
-        for message in dict.fromkeys(messages):
-            log.warning(f"{self.path.name}: {message}")
+        for message in messages:
+            if not self._silent and message not in self._logged:
+                self._logged.add(message)
+                log.warning(f"{self.path.name}: {message}")
 
     def _instantiated(self, logger: Callable[..., None]):
         """Return an instance for co-simulation that has a logger of its own.
@@ -272,9 +278,10 @@ class Runner:
                 raise OverflowError
         except (FMICallException, OverflowError):
             limits = f"{variable.min or '-inf'} to {variable.max or 'inf'}"
+            unit = f" {variable.unit}" if variable.unit not in (None, "1") else ""
             raise ModelError(
                 f"{self.path}: {name} cannot be {value:g}; it is of causality "
-                f"{variable.causality} and from {limits}"
+                f"{variable.causality} and from {limits}{unit}"
             ) from None
 
     def _access(self, instance, names, action: str):
