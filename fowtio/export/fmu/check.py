@@ -129,6 +129,7 @@ def check_fmu(exported: Exported) -> list[Finding]:
 
 def check_releases(exported: Exported, path: Path) -> Finding:
     """Release every initial value of the binary, and name the one with the largest error."""
+    # The checks leave the range of linear drag on purpose, so the log would mislead.
     with Runner(path, silent=True) as runner:
         errors = release_errors(exported, runner)
     worst = max(errors, key=errors.__getitem__)

@@ -7,16 +7,12 @@ right drag, both simulations have the same motion, whatever its rotor and contro
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
-
 import numpy as np
 
 from fowtio.export.fmu.export import Exported
 from fowtio.export.fmu.inside import drag_of
 from fowtio.export.fmu.names import FROUDE_POWERS, initial_name, input_name
 from fowtio.export.fmu.simulation.runner import Runner
-from fowtio.progress import log
 from model.conventions import PLATFORM_DOFS
 from model.state_space.equations import froude_factor, motion_signals
 from model.state_space.ports import DRAG_VELOCITIES, WAVE_FORCES
@@ -43,12 +39,11 @@ def release_errors(exported: Exported, runner: Runner) -> dict[str, float]:
     """
     releases = _Releases(exported, runner)
     space, errors = releases.space, {}
-    with _without_log():  # the repeated releases leave the range of linear drag on purpose
-        for k, state in enumerate(space.initial_names):
-            name, size = initial_name(state), releases.sizes[space.initial_units[k]]
-            errors[name] = releases.start_error({name: size}, size * space.initial[:, k])
-            if checks_drag(exported):
-                errors[name] = max(errors[name], releases.decay_error({name: size}))
+    for k, state in enumerate(space.initial_names):
+        name, size = initial_name(state), releases.sizes[space.initial_units[k]]
+        errors[name] = releases.start_error({name: size}, size * space.initial[:, k])
+        if checks_drag(exported):
+            errors[name] = max(errors[name], releases.decay_error({name: size}))
     return errors
 
 
@@ -98,12 +93,3 @@ class _Releases:
         """Return the largest of the values (..., r) of some rows, over the size of a release."""
         sizes = [self.sizes[self.space.output_units[row]] for row in rows]
         return float(np.abs(values / sizes).max(initial=0.0))
-
-
-@contextmanager
-def _without_log() -> Iterator[None]:
-    was_disabled, log.disabled = log.disabled, True
-    try:
-        yield
-    finally:
-        log.disabled = was_disabled
