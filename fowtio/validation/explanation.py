@@ -24,6 +24,7 @@ from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
 
 MEAN, SLOW, WAVE, FAST = "mean", "below", "at", "above"  # the last three: of the wave frequencies
 _SHARE = 2 / 3  # of a difference that its band contains
+_RARE_EVENTS = 20.0  # excess kurtosis of a channel that moves for less than an eighth of the time
 _WITHOUT_WAVES = 0.04, 0.25  # Hz, the usual wave frequencies
 _TENSIONS = r"T(_a)?\[\d+\]"
 _TOWER = r"Twr.*|TTDsp..|NcIMU.*|YawBr.*"
@@ -58,12 +59,10 @@ class _Omission:
 
 
 _ASSUMED = {  # by the name of a condition that a record did not tell
-    "current": _Omission("The current was assumed.", f"Ptfm.*|{_TENSIONS}", (MEAN, SLOW)),
     "wave heading": _Omission("The wave heading was assumed.", ".*", (WAVE,)),
     "wave spreading": _Omission("Long-crested waves were assumed.", _LATERAL, (WAVE,)),
     "wind": _Omission("Calm air was assumed.", "PtfmSurge|PtfmPitch|TwrBsMyt", (MEAN,)),
     "wind direction": _Omission("The wind direction was assumed.", _LATERAL, (MEAN,)),
-    "wind shear": _Omission("The wind shear was assumed.", "Root.*|YawBrM.*", (MEAN, WAVE)),
     "yaw error": _Omission("The yaw error was assumed to be zero.", _LATERAL, (MEAN, SLOW)),
     "rotor state": _Omission("The state of the rotor was assumed.", ".*"),
     "blade pitch": _Omission("The pitch of the parked blades was assumed.", "Root.*"),
@@ -78,7 +77,7 @@ def with_assumptions(
     if is_parked and "yaw error" in assumed:  # it turns feathered blades broadside to the wind
         omissions.append(_Omission(_ASSUMED["yaw error"].text, ".*"))
     explained = (
-        replace(d, omissions=(*d.omissions, *_causes(omissions, d.check.channel, d.ranges)))
+        replace(d, omissions=(*_causes(omissions, d.check.channel, d.ranges), *d.omissions))
         for d in comparison.differences
     )
     return replace(comparison, differences=tuple(explained))
@@ -102,6 +101,7 @@ def differences(
     """
     omissions = [
         *_omissions_of_reference(comparison, prediction),
+        *_default_conditions(prediction),
         *_omissions(prediction, comparison.description),
     ]
     explained = []
@@ -164,6 +164,13 @@ def _evidence(
         if check.stage == RAO:
             return None, {WAVE}, "The difference lies at the wave frequencies."
         return None, {SLOW, WAVE, FAST}, "The frequencies of the difference are not known."
+
+    if channel.excess_kurtosis > _RARE_EVENTS:
+        text = (
+            "A few rare events, such as lulls below rated wind speed or snap loads, dominate the"
+            f" record (excess kurtosis {channel.excess_kurtosis:.0f})."
+        )
+        return None, {SLOW, WAVE, FAST}, text
 
     hertz = comparison.estimate.frequency
     excess = np.maximum(_excess(comparison, prediction, channel, check), 0.0)
@@ -252,6 +259,19 @@ def _omissions_of_reference(
         yield _Omission(text, ".*")
 
 
+def _default_conditions(prediction: LoadCaseResult) -> Iterator[_Omission]:
+    """Yield the conditions that the load case leaves to the model, and that no channel shows."""
+    model, case = prediction.model, prediction.case
+    if case.current is None:
+        is_still = model.current is None or model.current.still
+        subject = "No current" if is_still else "The current of the model"
+        yield _Omission(f"{subject} was assumed (Current).", f"Ptfm.*|{_TENSIONS}", (MEAN, SLOW))
+    if case.wind_speed and case.shear is None:
+        text = f"A wind shear exponent of {model.shear:g} was assumed (Shear)."
+        yield _Omission(text, f"Ptfm.*|{_TOWER}", (MEAN,))
+        yield _Omission(text, "Root.*|YawBrM.*", (MEAN, WAVE))
+
+
 def _omissions(prediction: LoadCaseResult, header: str) -> Iterator[_Omission]:
     """Yield what the model leaves out, unless the header of the record shows the same omission."""
     model, point, case = prediction.model, prediction.point, prediction.case
@@ -271,10 +291,10 @@ def _omissions(prediction: LoadCaseResult, header: str) -> Iterator[_Omission]:
         yield _Omission(text, _TENSIONS, (WAVE, FAST))
     if np.any(prediction.response.excitation.wave_spectrum):
         if prediction.drift is None:
-            text = "The model has no wave drift forces (DriftFile)."
+            text = "The model lacks wave drift forces (DriftFile), if the reference has them."
             yield _Omission(text, f"Ptfm.*|{_TENSIONS}", (MEAN, SLOW))
         if model.sum_forces is None:
-            text = "The model has no sum-frequency wave forces."
+            text = "The model lacks sum-frequency wave forces, if the reference has them."
             yield _Omission(text, f"{_TOWER}|PtfmHeave|PtfmRoll|PtfmPitch", (FAST,))
     if "tower_fa1" not in dofs:
         text = "The tower is rigid in the fore-aft direction (DOFs)."

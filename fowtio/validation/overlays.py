@@ -41,12 +41,11 @@ _MAIN = (  # in the order of their importance
 
 def main_channels(comparisons: Sequence[Validation]) -> list[str]:
     """Return the evaluated channels that designers look at first, or else all that vary."""
-    std = {
-        channel.name: channel.std_reference
-        for comparison in comparisons
-        for channel in comparison.channels
-        if not all(check.negligible for check in channel.checks)
-    }
+    std: dict[str, float] = {}
+    for comparison in comparisons:
+        for channel in comparison.channels:
+            if not all(check.negligible for check in channel.checks):
+                std[channel.name] = max(std.get(channel.name, 0.0), channel.std_reference)
     tension = max(tension_names(std), key=std.__getitem__, default="")
     names = [tension if name == _TENSION else name for name in _MAIN]
     varying = (channel.name for comparison in comparisons for channel in comparison.channels)

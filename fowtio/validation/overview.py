@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from math import isfinite
+from math import isfinite, isnan
 
 from fowtio.alerts import ATTENTION, FAIL, FAILED, INCONCLUSIVE, PASS
 from fowtio.report.document import HeatMap, Shade
@@ -66,15 +66,16 @@ def main_heat_map(cases: Sequence[Case], channels: Sequence[str]) -> HeatMap:
     return HeatMap(
         title="Errors of the main channels in per cent",
         caption=f"{scope}A plus sign means that fowtio is above the reference. The prediction uses"
-        " only the load case, and the replay the recorded waves and wind.",
+        " only the load case, and the replay what the records tell of waves and wind.",
         cells=cells,
         columns=list(dict.fromkeys([*channels, *(channel for *_, channel in cells)])),
         legend=_LEGEND,
     )
 
 
-def _badness(check: Check) -> tuple[int, float]:
-    return (NOT_EVALUATED, PASS, INCONCLUSIVE, FAIL).index(check.verdict), abs(check.error)
+def _badness(check: Check) -> tuple[bool, bool, float]:
+    size = 0.0 if isnan(check.error) else abs(check.error)
+    return check.verdict == FAIL, check.verdict != NOT_EVALUATED, size
 
 
 def tolerances(cases: Sequence[Case]) -> Table | None:

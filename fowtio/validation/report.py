@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+import numpy as np
 import pandas as pd
 
 from fowtio import __version__
@@ -39,6 +40,7 @@ from fowtio.validation.statements import (
     reference_program,
 )
 from fowtio.validation.study import StudyValidation
+from model.environment.current import current_velocity
 
 MEANING = {
     "verdict": "pass, fail or inconclusive: the worst of the checks of all validation cases",
@@ -140,8 +142,8 @@ def _lead(study: StudyValidation) -> str:
     ]
     if others := study.cases_without_reference:
         sentences.append(f"The verdict does not cover {first_few(others)}.")
-    if inferred.assumptions(study.inferred):
-        sentences.append("Section 1 lists the conditions that had to be assumed.")
+    if assumed := dict.fromkeys(name for case in study.inferred for name in case.assumptions):
+        sentences.append(f"Section 1 lists what had to be assumed: {', '.join(assumed)}.")
     return " ".join(sentences)
 
 
@@ -243,8 +245,19 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
     ]
 
 
+def _conditions(study: StudyValidation, comparison: Validation) -> str:
+    case, model = study.assembly.named_case(comparison.case), study.assembly.model
+    text = conditions_label(case)
+    if case.wind_speed:
+        text += f", shear exponent {model.shear if case.shear is None else case.shear:g}"
+    current = case.current or model.current
+    if current is None or current.still:
+        return f"{text}; no current"
+    return f"{text}; current of {np.linalg.norm(current_velocity(current, 0.0)):.3g} m/s"
+
+
 def _case_section(study: StudyValidation, comparison: Validation) -> Section:
-    conditions = ("Conditions", conditions_label(study.assembly.named_case(comparison.case)))
+    conditions = ("Conditions", _conditions(study, comparison))
     overlay = overlays.overlay_name(comparison)
     content: list[Block] = [
         Rows("Reference data", [conditions, *tables.provenance(comparison)]),

@@ -136,7 +136,7 @@ def brief_verdict(study: StudyValidation) -> Verdict:
         parts.append(f"The records leave {counted(count[INCONCLUSIVE], 'check')} undecided.")
     if failed := Counter(check.channel for check in checks if check.verdict == FAIL):
         channels = first_few(name for name, _ in failed.most_common())
-        parts.append(f"The model fails {counted(count[FAIL], 'check')}, of {channels}.")
+        parts.append(f"The comparison fails in {counted(count[FAIL], 'check')}, of {channels}.")
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors in {first_few(wrong)}.")
     if left_out := sum(len(records.files) for records in study.not_compared):

@@ -238,7 +238,7 @@ def differences(comparisons: Sequence[Validation], verdict: str) -> Table | None
             "Channel": difference.check.channel,
             "Error": staged_error(difference.check),
             "Evidence": difference.evidence,
-            "Known omissions and assumptions": " ".join(difference.omissions) or "None applies.",
+            "Known omissions and assumptions": " ".join(difference.omissions) or "None is known.",
         }
         for comparison in comparisons
         for difference in comparison.differences

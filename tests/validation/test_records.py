@@ -263,6 +263,16 @@ def test_short_decays_with_odd_names(inferred_from, oc4_folder, tmp_path):
     assert "Rename it" in str(inferred.not_compared[0])
 
 
+@pytest.mark.extended
+def test_an_assumed_shear_explains_a_mean_also_in_the_edited_study(oc4_folder, tmp_path):
+    doubled = {"TwrBsMyt": lambda moment: moment + moment.mean()}
+    record = write_part(oc4_folder / "reference/parked_0.outb", tmp_path / "a.outb", **doubled)
+    deck = fowtio.load(oc4_folder / "input/operating.fst")
+    (comparison,) = validate_study(infer_study(deck, [record], tmp_path).study).comparisons
+    (moment,) = (d for d in comparison.differences if d.check.channel == "TwrBsMyt")
+    assert moment.omissions == ("A wind shear exponent of 0 was assumed (Shear).",)
+
+
 def test_one_minute_is_inconclusive(oc4_folder, tmp_path):
     record = write_part(oc4_folder / "reference/op18.outb", tmp_path / "a.outb", 1000, 1060)
     validation = fowtio.validate_records(oc4_folder / "input/operating.fst", record, tmp_path)

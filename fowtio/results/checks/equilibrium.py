@@ -141,8 +141,8 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 @check(
     "point",
     "damping",
-    "Only drag limits this motion. If it is large, check the controller's gains and floating"
-    " feedback, and the damping of the hull.",
+    "Only drag limits this motion. If it is large, check the damping of the hull and, in"
+    " operation, the controller's gains and floating feedback.",
 )
 def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Drag can make up for a small negative damping; each load case is checked again.

@@ -45,7 +45,7 @@ def _wind(case: InferredCase) -> str:
         return "none"
     turbulence = f"TI {100 * wind.std / wind.speed:.1f} %" if wind.std else "steady"
     if isinstance(case.turbulence, str):
-        turbulence += f" (class {case.turbulence})"
+        turbulence += f" (as class {case.turbulence})"
     heading = f", {np.degrees(wind.heading):.0f}°" if wind.heading else ""
     return f"{wind.speed:.3g} m/s, {turbulence}{heading}"
 

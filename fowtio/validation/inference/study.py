@@ -289,7 +289,7 @@ def _sea_columns(
 ) -> dict[str, Any]:
     """A study has one `band` of white noise. Any other is taken from its records."""
     sea, first = case.sea, case.records[0]
-    row: dict[str, Any] = {"name": case.name}
+    row: dict[str, Any] = {"name": case.name, "current": None, "current_heading": None}
     if first.current is not None and (primary := primary_file(first.file)):
         row["current"] = load_cases.STILL if first.current.still else relative_path(primary, folder)
     if sea.kind == STILL:
