@@ -64,7 +64,9 @@ def test_a_record_may_outlast_its_field_in_any_direction(made, monkeypatch, degr
         operation=SimpleNamespace(wind_heading=heading),
         system=SimpleNamespace(linear_turbine=SimpleNamespace(loads_blades=False, rotates=False)),
     )
-    records = SimpleNamespace(waves=[0 * hub], wind=[hub], wind_x=[hub], step=0.25, rotor={})
+    records = SimpleNamespace(
+        waves=[0 * hub], wind=[hub], wind_height=None, wind_x=[hub], step=0.25, rotor={}
+    )
     ((found, _),), _ = rotor_wind.recorded_rotor_wind(point, records, None, ["wind.bts"])
     arm = np.average(rotor.radius, weights=rotor.weight * rotor.step)
     shear = 0.01 * arm * np.cos(1.2 * 0.25 * np.arange(1, 801))
