@@ -139,13 +139,13 @@ def accuracy(options: argparse.Namespace, folder: Path) -> None:
     with workers(options.jobs) as run:
         evaluate = solved_once(model, record, Work(run, options.keep))
     exact = evaluate(0.0)
-    dels, units = exact.design.equivalent, np.array(exact.design.units)
+    dels, units = exact.design.equivalent_range, np.array(exact.design.units)
     # The tolerance applies to the same loads; smaller ones are rounding errors.
     largest = np.array([dels[units == unit].max() for unit in units])
     loads = np.isin(units, LOAD_UNITS) & (dels > 1e-3 * largest)
     names = np.array(exact.design.channels)[loads]
     compared = {
-        "load DELs": lambda x: x.design.equivalent[loads],
+        "load DELs": lambda x: x.design.equivalent_range[loads],
         "tower damage": lambda x: x.tower.total.max(),
         "line damage": lambda x: [line.damage.total.max() for line in x.lines],
         "extremes": lambda x: [extreme.long_term for extreme in x.hindcast.extremes],
@@ -158,7 +158,7 @@ def accuracy(options: argparse.Namespace, folder: Path) -> None:
         found = evaluate(0.01, seed)
         errors = [np.abs(np.divide(of(found), of(exact)) - 1) for of in compared.values()]
         bounds = np.array([found.interpolation.errors[name] for name in names])
-        ratio = dict(zip(names, found.design.equivalent[loads] / dels[loads], strict=True))
+        ratio = dict(zip(names, found.design.equivalent_range[loads] / dels[loads], strict=True))
         handover = {n: (1 + x) * ratio[n] - 1 for n, x in hand_over(found).errors.items()}
         print(
             f"{seed:4}{found.interpolation.solved:8}"

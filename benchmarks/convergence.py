@@ -45,7 +45,11 @@ def changes(model, cases, settings, *, realisations: bool = True) -> pd.DataFram
         names = np.array(b.names)[is_excited(b.std, b.units)].tolist()
         a, b = default.all_statistics.select(names), b.select(names)
         extreme = np.maximum(abs(a.maximum - b.maximum), abs(a.minimum - b.minimum))
-        columns = a.std / b.std - 1, a.equivalent / b.equivalent - 1, extreme / b.largest
+        columns = (
+            a.std / b.std - 1,
+            a.equivalent_range / b.equivalent_range - 1,
+            extreme / b.largest,
+        )
         table = pd.DataFrame(100 * np.abs(columns).T, index=names, columns=LIMITS.index)
         codes = {alert.code for alert in loads_alerts(model, [default])}
         tables[default.case.name] = table.assign(alert="unresolved_resonance" in codes)

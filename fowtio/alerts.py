@@ -113,11 +113,11 @@ def plausibility(alerts: Iterable[Alert]) -> Verdict:
     if errors := severities.count(ERROR):
         reason = "No statistics are shown for the load cases concerned."
         return Verdict(
-            result=FAILED, title=f"Plausibility: {counted(errors, 'error')}", reason=reason
+            result=FAILED, title=f"Plausibility: {with_count(errors, 'error')}", reason=reason
         )
     if warnings := severities.count(WARNING):
         reason = "The results named below may be off by more than 10 %."
-        title = f"Plausibility: {counted(warnings, 'warning')}"
+        title = f"Plausibility: {with_count(warnings, 'warning')}"
         return Verdict(result=ATTENTION, title=title, reason=reason)
     return Verdict(result=PASSED, title="Plausibility: no errors, no warnings")
 
@@ -127,7 +127,7 @@ def severity_of(effect: float) -> str:
     return WARNING if effect > WARNING_EFFECT else INFO
 
 
-def counted(number: int, noun: str) -> str:
+def with_count(number: int, noun: str) -> str:
     """Return a number with a noun in singular or plural."""
     return f"{number} {noun}{'' if number == 1 else 's'}"
 

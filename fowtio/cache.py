@@ -37,7 +37,7 @@ CACHE_VARIABLE, REUSE_VARIABLE = "FOWTIO_CACHE", "FOWTIO_REUSE"
 MAX_BYTES = 200e6  # of the stored values; about 400 closed-loop simulations
 _PACKAGES = ("fowtio", "model")
 
-_kept: dict[str, dict[str, Any]] = defaultdict(dict)
+_in_memory: dict[str, dict[str, Any]] = defaultdict(dict)
 _suspended = ContextVar("suspended", default=False)
 
 
@@ -73,14 +73,14 @@ def input_key(*inputs: object) -> str | None:
         return None
 
 
-def kept(kind: str, key: str | None, compute: Callable[[], T], count: int) -> T:
+def memory_cached(kind: str, key: str | None, compute: Callable[[], T], count: int) -> T:
     """Return a value from the last `count` of its kind in this process, or else compute it.
 
     Its arrays are read-only, also without a key, so that reuse never changes what a script does.
     """
     if key is None:
         return read_only(compute())
-    known = _kept[kind]
+    known = _in_memory[kind]
     if (value := known.pop(key, None)) is None:
         value = read_only(compute())
     known[key] = value
@@ -89,8 +89,8 @@ def kept(kind: str, key: str | None, compute: Callable[[], T], count: int) -> T:
     return value
 
 
-def stored(kind: str, key: str | None, compute: Callable[[], T], count: int = 8) -> T:
-    """Return a value as `kept` does, but look in the cache folder before computing it.
+def disk_cached(kind: str, key: str | None, compute: Callable[[], T], count: int = 8) -> T:
+    """Return a value as `memory_cached` does, but look in the cache folder before computing it.
 
     The value consists of arrays, numbers, strings, tuples, dictionaries with string keys, and
     dataclasses of `model`. A damaged file is replaced, and a folder that cannot be written is not
@@ -107,12 +107,12 @@ def stored(kind: str, key: str | None, compute: Callable[[], T], count: int = 8)
             _write(path, value)
         return value
 
-    return kept(kind, key, compute if key is None else from_file, count)
+    return memory_cached(kind, key, compute if key is None else from_file, count)
 
 
 def forget() -> None:
     """Release the values that this process keeps."""
-    _kept.clear()
+    _in_memory.clear()
 
 
 @cache

@@ -21,7 +21,7 @@ from fowtio.progress import ProgressBar, log, prefixed
 def workers(
     jobs: int = 1, cluster: str | None = None, *, threads: bool = False
 ) -> Iterator[Callable[..., list]]:
-    """Yield a function like `run_pieces` that runs on single-threaded workers.
+    """Yield a function like `run_tasks` that runs on single-threaded workers.
 
     Parameters
     ----------
@@ -39,47 +39,47 @@ def workers(
         raise ModelError("the number of jobs is 0; expected 1 or more")
     if cluster is not None:
         with _dask_client(cluster), parallel_config("dask"):
-            yield run_pieces
+            yield run_tasks
     elif threads:
         with threadpool_limits(1), parallel_config("threading", n_jobs=jobs):
-            yield run_pieces
+            yield run_tasks
     else:
         with parallel_config("loky", n_jobs=jobs, inner_max_num_threads=1):
-            yield run_pieces
+            yield run_tasks
 
 
-def run_pieces(
+def run_tasks(
     function: Callable[[Any], Any],
-    pieces: Sequence,
+    tasks: Sequence,
     files: Sequence[Path | None] | None = None,
     message: str = "",
     sizes: Sequence[int] | None = None,
 ) -> list:
-    """Return the results of a function for every piece of work, in order, on the workers in use.
+    """Return the results of a function for every task, in order, on the workers in use.
 
     Parameters
     ----------
     function : callable
         With `files` it returns a dict of arrays.
     files : sequence of Path, optional
-        Files (.npz) of the results, one a piece. What a file holds already is not computed again,
+        The file (.npz) of the result of each task. What a file holds is not computed again,
         so that an interrupted run continues. This process writes them, so the workers need no
         common file system.
     message : str
-        Logged with the numbers of finished pieces and of all pieces, such as "hull %d of %d".
+        Logged with the numbers of finished tasks and of all tasks, such as "hull %d of %d".
     sizes : sequence of int, optional
-        What each piece counts in the message, which then has a bar and the time left.
+        What each task counts in the message, which then has a bar and the time left.
     """
-    files = [None] * len(pieces) if files is None else files
+    files = [None] * len(tasks) if files is None else files
     missing = [k for k, file in enumerate(files) if file is None or not file.exists()]
-    counts, results = sizes or [1] * len(pieces), [None] * len(pieces)
+    counts, results = sizes or [1] * len(tasks), [None] * len(tasks)
     bar = ProgressBar(message, sum(counts) - sum(counts[k] for k in missing), sum(counts))
-    work = (delayed(_run_piece)(k, function, pieces[k]) for k in missing)
+    work = (delayed(_run_task)(k, function, tasks[k]) for k in missing)
     finished = Parallel(return_as="generator_unordered")(work)
     while True:
         if message:
             log.info(str(bar) if sizes else message % (bar.done, bar.total))
-        with prefixed(str(bar) if sizes else ""):  # one job runs the next piece here
+        with prefixed(str(bar) if sizes else ""):  # one job runs the next task here
             k, result = next(finished, (None, {}))
         if k is None:
             return [r if f is None else _load(f) for r, f in zip(results, files, strict=True)]
@@ -91,8 +91,8 @@ def run_pieces(
                 np.savez(temporary, **result)
 
 
-def _run_piece(number: int, function: Callable[[Any], Any], piece: Any) -> tuple[int, Any]:
-    return number, function(piece)
+def _run_task(number: int, function: Callable[[Any], Any], task: Any) -> tuple[int, Any]:
+    return number, function(task)
 
 
 def _load(file: Path) -> dict[str, np.ndarray]:

@@ -103,7 +103,7 @@ def own_run(study: Study, repeat: int) -> dict:
         model = assemble_study(study)
         setup.append(time.process_time() - start)
         start = time.process_time()
-        (item,) = solve_cases(model).loads
+        (item,) = solve_cases(model).case_results
         seconds.append(time.process_time() - start)
     omega, channels = item.response.excitation.omega, item.channels
     rao = {dof: channels.to_wave[0][:, channels.index(n)] for dof, n in MOTIONS.items()}

@@ -64,7 +64,7 @@ def solve_cases(points: OperatingPoints, cases: Sequence[LoadCase] | None = None
         settings=points.settings,
         cases=points.cases,
         points=points.points,
-        loads=tuple(by_case[case] for case in points.cases),
+        case_results=tuple(by_case[case] for case in points.cases),
     )
 
 
@@ -163,7 +163,7 @@ def point_statistics(
         settings.duration,
         rotor=rotor,
         rotating=point.rotating(response),
-        counted=settings.counted,
+        rainflow=settings.rainflow,
         spectra=spectra,
     )
     return unlimited.limited(*point.limits(unlimited.names))

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from fowtio.analysis.load_case import SAME_SPEED, LoadCase, point_label
 from fowtio.analysis.model import Model
-from fowtio.analysis.operating_point import OperatingPoint, operating_points
+from fowtio.analysis.operating_point import OperatingPoint, solve_operating_points
 from fowtio.errors import ModelError, require_type
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
@@ -58,7 +58,7 @@ class OperatingPoints:
         for case in cases:
             require_type("a load case", case, LoadCase, "fowtio.LoadCase")
         known = {point.operation: point for point in self.points}
-        points = dict.fromkeys(operating_points(self.model, cases, self.settings, known))
+        points = dict.fromkeys(solve_operating_points(self.model, cases, self.settings, known))
         return OperatingPoints(
             model=self.model,
             settings=self.settings,
@@ -93,11 +93,11 @@ def named_case(cases: Sequence[LoadCase], name: str) -> LoadCase:
 
 
 def assemble_model(model: Model, cases: Sequence[LoadCase], settings: Settings) -> OperatingPoints:
-    """Compute the operating points of load cases; see `operating_points` for the errors."""
+    """Compute the operating points of load cases; see `solve_operating_points` for the errors."""
     return OperatingPoints(model=model, settings=settings, cases=(), points=()).with_cases(cases)
 
 
-def as_assembly(model: Model | OperatingPoints) -> OperatingPoints:
+def as_operating_points(model: Model | OperatingPoints) -> OperatingPoints:
     """Return a model with the load cases and settings of its study; results keep their own.
 
     Raises

@@ -46,7 +46,7 @@ def of_each_blade(item: LoadCaseResult) -> list[Statistics]:
     """Return the statistics of a locked rotor, and of its other blades under blade 1's names."""
     if not (blades := item.point.other_blades).names:
         return [item.all_statistics]
-    others = statistics(blades, item.response, item.settings.duration, counted=False)
+    others = statistics(blades, item.response, item.settings.duration, rainflow=False)
     return [item.all_statistics, replace(others, names=tuple(n[:-1] + "1" for n in others.names))]
 
 

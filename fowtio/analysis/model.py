@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from fowtio.alerts import counted, require_plausible
+from fowtio.alerts import require_plausible, with_count
 from fowtio.analysis import validity
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.turbine_point import TurbinePoint
@@ -239,7 +239,7 @@ class Model:
         changes = f"; changed: {', '.join(self.changes)}" if self.changes else ""
         return (
             f"<Model{title}: rotor diameter {self.rotor.diameter:.4g} m, platform mass "
-            f"{self.platform.mass / 1e3:.0f} t, {counted(lines, 'mooring line')}{changes}>"
+            f"{self.platform.mass / 1e3:.0f} t, {with_count(lines, 'mooring line')}{changes}>"
         )
 
     def __post_init__(self) -> None:

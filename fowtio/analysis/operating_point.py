@@ -16,7 +16,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.selection import is_aeroelastic, mounted_on_floater, turbine_model
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
-from fowtio.cache import content_key, kept
+from fowtio.cache import content_key, memory_cached
 from fowtio.errors import CaseError, ModelError, OperatingPointError, Problem
 from fowtio.progress import log
 from model.conventions import PLATFORM_DOFS
@@ -59,7 +59,7 @@ from model.turbine.structure.channels import CYCLIC_ROWS, OTHER_BLADES, TurbineC
 from model.turbine.structure.matrices import nacelle_motion
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 
-KEPT_POINTS = 3  # between analyses; one with flexible blades in turbulence holds about 80 MB
+CACHED_POINTS = 3  # between analyses; one with flexible blades in turbulence holds about 80 MB
 _FLOATER = (
     "hull",
     "base_modes",
@@ -167,7 +167,7 @@ class OperatingPoint:
         """Return the natural modes with the linearised drag of a response."""
         drag = response.drag_damping
         key = self.key and content_key(self.key, drag)
-        return kept("modes", key, lambda: natural_modes(self.system, self.mean, drag), 64)
+        return memory_cached("modes", key, lambda: natural_modes(self.system, self.mean, drag), 64)
 
     @cached_property
     def matrices(self) -> SystemMatrices:
@@ -204,7 +204,7 @@ class OperatingPoint:
         return rotating_loads(turbine, self.outputs, self.cyclic, response)
 
 
-def operating_points(
+def solve_operating_points(
     model: Model,
     cases: Sequence[LoadCase],
     settings: Settings,
@@ -311,7 +311,7 @@ def _turbine_point(model: Model, case: LoadCase, settings: Settings) -> TurbineP
         )
     # The upright turbine does not depend on the floater, so variants of the floater share it.
     key = _key(model, case.operation, settings, without=_FLOATER)
-    return kept("turbine", key, lambda: turbine.at(model, case.operation, settings), 1)
+    return memory_cached("turbine", key, lambda: turbine.at(model, case.operation, settings), 1)
 
 
 def _key(
@@ -346,7 +346,7 @@ def _operating_point(model: Model, case: LoadCase, settings: Settings) -> Operat
         object.__setattr__(point, "key", key)
         return point
 
-    return kept("operating point", key, compute, KEPT_POINTS)
+    return memory_cached("operating point", key, compute, CACHED_POINTS)
 
 
 def _equilibria(

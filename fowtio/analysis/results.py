@@ -11,6 +11,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
+from model.deprecation import renamed_attribute
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.frequencies import Peak
@@ -139,23 +140,25 @@ class LoadCaseResult:
 class Results(OperatingPoints):
     """The results of load cases, by position (`results[0]`) or by name (`results["storm"]`)."""
 
-    loads: tuple[LoadCaseResult, ...]
+    case_results: tuple[LoadCaseResult, ...]
+
+    loads = renamed_attribute("loads", "case_results", since="0.6.0")
 
     __repr__ = brief_repr
 
     def __len__(self) -> int:
-        return len(self.loads)
+        return len(self.case_results)
 
     def __iter__(self) -> Iterator[LoadCaseResult]:
-        return iter(self.loads)
+        return iter(self.case_results)
 
     def __getitem__(self, key: int | str) -> LoadCaseResult:
-        return self.loads[position_of(key, [item.case for item in self.loads])]
+        return self.case_results[position_of(key, [item.case for item in self.case_results])]
 
     @cached_property
     def statistics(self) -> Statistics:
         """Statistics (s, c) of channels and resultants, NaN where a load case lacks a channel."""
-        return stack([item.all_statistics for item in self.loads])
+        return stack([item.all_statistics for item in self.case_results])
 
 
 def position_of(key: int | str, cases: list[LoadCase]) -> int:

@@ -19,7 +19,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import point_channels
 from fowtio.analysis.turbine_point import ControlledPoint
-from fowtio.cache import content_key, stored
+from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from model.dynamics.excitation import calm, wave_headings
@@ -125,7 +125,7 @@ class RotorSimulator:
             return np.abs(self.omega * (rao @ along_shaft)) ** 2
 
         if headings not in self._hub_gains:
-            self._hub_gains[headings] = stored("hub_gains", self._key(headings), gains)
+            self._hub_gains[headings] = disk_cached("hub_gains", self._key(headings), gains)
         spectrum = directional_spectrum(seas, self.omega, np.array(headings))
         m0, m1 = moments((spectrum * self._hub_gains[headings]).sum(axis=0), self.omega, (0, 1))
         height = 4 * np.sqrt(np.trapezoid(spectrum.sum(axis=0), self.omega))
@@ -152,7 +152,7 @@ class RotorSimulator:
             none = cast(Any, None)
             return replace(whole, wind=none, response=replace(whole.response, nacelle=none))
 
-        simulation = stored("simulation", self._key(seas), estimates)
+        simulation = disk_cached("simulation", self._key(seas), estimates)
         response = replace(simulation.response, nacelle=self._at_rest.nacelle)
         return replace(simulation, wind=self.point.rotor_in_wind, response=response)
 
@@ -206,7 +206,7 @@ class RotorSimulator:
                 self.settings.duration,
                 rotor=rotor,
                 rotating=rotating,
-                counted=False,
+                rainflow=False,
             )
             # Mean tensions are taken from the response, not from the outputs.
             tensions = np.pad(shift * is_tension(outputs.names), (0, len(replicate.cross_moments)))

@@ -32,7 +32,7 @@ from model.loads.channels import (
     MOTION_CHANNELS,
     LinearOutputs,
     about_mean,
-    channel_rows,
+    channel_output_matrix,
     channel_transfer,
     join_outputs,
 )
@@ -346,7 +346,7 @@ def _channels(
     )
 
     # The effect of the motion.
-    output_matrix = channel_rows(outputs, on_grid)
+    output_matrix = channel_output_matrix(outputs, on_grid)
     for band in record.bands():
         motion = solved.motion[band, :, None]
         amplitudes[band] += (record.at_harmonics(output_matrix, band) @ motion)[..., 0]

@@ -83,7 +83,7 @@ def analyse_designs(
     if response.failure:
         raise ModelError(f"{case_label(case)}: {response.failure}")
     outputs = stack_outputs([point.outputs for point in points])
-    of_designs = statistics(outputs, response, settings.duration, counted=settings.counted)
+    of_designs = statistics(outputs, response, settings.duration, rainflow=settings.rainflow)
     return [
         LoadCaseResult(
             model=model,

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from fowtio.alerts import counted
+from fowtio.alerts import with_count
 from fowtio.errors import FormatError
 from fowtio.formats.format import Inspection
 from fowtio.formats.registry import inspect
@@ -28,7 +28,7 @@ def inspection_document(path: Path, **options: Any) -> Document:
     for label, text in inspection.rows:
         texts.setdefault(label, []).append(text)
     values = {label: group[0] if len(group) == 1 else group for label, group in texts.items()}
-    problems = Bullets(counted(len(inspection.problems), "problem"), inspection.problems)
+    problems = Bullets(with_count(len(inspection.problems), "problem"), inspection.problems)
     return Document(
         summary=[
             Rows(str(path), [("format", inspection.format), *inspection.rows]),

@@ -12,7 +12,7 @@ import numpy as np
 from fowtio.atomic import atomic_folder, safe_name
 from fowtio.errors import FormatError
 from fowtio.formats.csv_file import write_csv
-from fowtio.formats.deck.account.entries import file_account, omissions
+from fowtio.formats.deck.coverage.entries import file_coverage, omissions
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import hydro_options, is_hydro, read_hydro
 from fowtio.formats.hydro.wamit import wamit_stem, write_wamit
@@ -197,7 +197,7 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
     else:
         system = moordyn_mooring(read_moordyn(source), depth=options.get("depth"), **water)
         notes = ["drag, added mass and damping of the lines are left out"]
-    notes += map(str, omissions(file_account(source, recognise(source))))
+    notes += map(str, omissions(file_coverage(source, recognise(source))))
     if to == "map":
         notes.append(
             f"MAP++ takes depth {system.depth:g} m, density {system.density:g} kg/m3 and gravity "

@@ -1,4 +1,4 @@
-"""Response spectra of RAFT, as `Assembly.saveResponses` writes them.
+"""Response spectra of RAFT, as `Model.saveResponses` writes them.
 
 One text file for each load case and turbine: frequency [rad/s], then spectra of waves, surge,
 heave, pitch, nacelle acceleration, and, depending on the version, of line tensions or the

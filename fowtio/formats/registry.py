@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.errors import FormatError
-from fowtio.formats.deck.account.entries import file_account, omissions
+from fowtio.formats.deck.coverage.entries import file_coverage, omissions
 from fowtio.formats.deck.deck import OPENFAST_DECK
 from fowtio.formats.deck.hydrodyn import HYDRODYN
 from fowtio.formats.deck.inflowwind import INFLOWWIND
@@ -190,7 +190,7 @@ def inspect(path: str | Path, **options: Any) -> Inspection:
         rows, problems = _every_body(file_format, path, several.names)
     else:
         rows, problems = file_format.describe(content), file_format.problems(content)
-        rows += [(e.state, str(e)) for e in omissions(file_account(path, file_format))]
+        rows += [(e.state, str(e)) for e in omissions(file_coverage(path, file_format))]
     return Inspection(
         path=path, format=file_format.name, rows=tuple(rows), problems=tuple(problems)
     )

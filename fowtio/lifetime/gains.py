@@ -13,7 +13,7 @@ from model.dynamics.dofs import PLATFORM, reindex
 from model.frequencies import band_edges
 from model.hydro.coefficients import excitation_at, headings_cover
 from model.interpolation import interpolate
-from model.loads.channels import channel_rows
+from model.loads.channels import channel_output_matrix
 from model.loads.resultants import (
     projection_names,
     projection_rows,
@@ -72,7 +72,11 @@ def gains(item: LoadCaseResult) -> Gains:
 
     edges = band_edges(omega)
     in_waves = np.flatnonzero((edges[1:] > EDGES[0]) & (edges[:-1] < EDGES[-1]))
-    raos = projection @ channel_rows(outputs, item.response, in_waves) @ _motion(item, in_waves)
+    raos = (
+        projection
+        @ channel_output_matrix(outputs, item.response, in_waves)
+        @ _motion(item, in_waves)
+    )
     squared_raos = np.zeros((len(omega), len(names), len(HEADINGS)))
     squared_raos[in_waves] = np.abs(raos) ** 2
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import INFO, Alert, counted
+from fowtio.alerts import INFO, Alert, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import write_file
 from fowtio.formats.openfast.edit import relative_path
@@ -19,9 +19,9 @@ from fowtio.lifetime.streaming import Work
 from fowtio.progress import prefixed
 from fowtio.report.document import Bullets, Document, Verbatim
 from fowtio.report.quantities import ROTOR_LOADS
-from fowtio.study.forms.writing import EditedFile, form_text
 from fowtio.study.load_cases import LOAD_CASES, load_case_row
 from fowtio.study.references import REFERENCE_TABLES
+from fowtio.study.schemas.writing import EditedFile, text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study
 from model.environment.metocean.selection import calibrated_weights, representatives
 from model.environment.sea import SeaState, equivalent_sea
@@ -74,7 +74,7 @@ class Handover:
         ]
         if self.study.path.suffix.lower() == ".fst":
             values = {"deck": relative_path(self.study.path, folder), "cases": rows}
-            return form_text(STUDY_FILE, " ".join([self.study.title, *self.obstacles]), values)
+            return text_by_schema(STUDY_FILE, " ".join([self.study.title, *self.obstacles]), values)
         file = EditedFile(STUDY_FILE, self.study.path, folder)
         for table in REFERENCE_TABLES:  # they name the original load cases
             file.remove(table)
@@ -232,7 +232,9 @@ def with_handover(document: Document, handover: Handover | None, folder: Path) -
         return document
     path = folder / FILE
     notes = list(_notes(handover))
-    command = f'{counted(len(handover.cases), "load case")} for OpenFAST: fowtio openfast "{path}"'
+    command = (
+        f'{with_count(len(handover.cases), "load case")} for OpenFAST: fowtio openfast "{path}"'
+    )
     data = {
         "study": path,
         "hours": {case.name: case.hours for case in handover.cases},
@@ -261,8 +263,9 @@ def _notes(handover: Handover) -> Iterator[str]:
         yield f"{FILE}: {text}"
     if handover.changed:
         yield (
-            f"{FILE}: {counted(len(handover.changed), 'load case')} had to be changed for OpenFAST,"
-            " to one JONSWAP sea, the deck's water level or the wind speed of a linearisation. The"
+            f"{FILE}: {with_count(len(handover.changed), 'load case')} had to be changed for"
+            " OpenFAST, to one JONSWAP sea, the deck's water level or the wind speed of a"
+            " linearisation. The"
             " weights allow for this, but the extremes change."
         )
     for case, reason in handover.failed:

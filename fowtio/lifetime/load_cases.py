@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING, Alert, counted
+from fowtio.alerts import INFO, WARNING, Alert, with_count
 from fowtio.analysis.load_case import LoadCase, parked_label
 from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
@@ -69,7 +69,7 @@ def within_turbine_data(
         severity=WARNING,
         code="wind_range",
         message=f"The turbine data cover {speeds[0]:g} to {speeds[-1]:g} m/s. The loads of "
-        f"{counted(len(limited), 'load case')} beyond this range are estimated at its ends.",
+        f"{with_count(len(limited), 'load case')} beyond this range are estimated at its ends.",
         remedy="Add linearisations from cut-in to cut-out, or use a deck with its controller.",
         states=tuple(case.name for case in limited),
     )

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import ERROR, INFO, Alert, counted, require_plausible
+from fowtio.alerts import ERROR, INFO, Alert, require_plausible, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
@@ -91,7 +91,7 @@ class LoadTable:
             return ""
         percent = 100 * sum(case.hours for case in cases) / self.year
         share = f", with a probability of {percent:.3g} %" if percent else ""
-        return f"There is no result for {counted(len(cases), 'load case')}{share}."
+        return f"There is no result for {with_count(len(cases), 'load case')}{share}."
 
     @property
     def failure_alerts(self) -> list[Alert]:
@@ -120,7 +120,7 @@ class LoadTable:
         all load cases, that with the largest sum.
         """
         statistics, hours = self.statistics, self.hours[:, None]
-        damage = hours * statistics.equivalent**statistics.exponent
+        damage = hours * statistics.equivalent_range**statistics.exponent
         for name in statistics.cross_moments:
             around = hours * self.dels(name) ** statistics.exponent[statistics.index(name)]
             damage[:, statistics.index(name)] = around[:, around.sum(axis=0).argmax()]
@@ -134,7 +134,7 @@ class LoadTable:
         statistics = self.statistics
         channel = statistics.index(name)
         if name not in statistics.cross_moments:
-            return statistics.equivalent[:, [channel]]
+            return statistics.equivalent_range[:, [channel]]
         dels = directional_dels(
             statistics.cross_moments[name],
             statistics.exponent[channel],

@@ -79,7 +79,7 @@ def of_any_blade(locked: LoadCaseResult) -> Contemporaneous:
     blades, response = locked.point.other_blades, locked.response
     for number in sorted({name[-1] for name in blades.names}):
         outputs = blades.select([name for name in blades.names if name.endswith(number)])
-        of_blade = statistics(outputs, response, locked.settings.duration, counted=False)
+        of_blade = statistics(outputs, response, locked.settings.duration, rainflow=False)
         of_blade = replace(of_blade, names=tuple(name[:-1] + "1" for name in outputs.names))
         covariance = channel_covariance(outputs, response)
         loads = loads.covering(expected_contemporaneous(of_blade, covariance))

@@ -1,4 +1,4 @@
-"""Load cases solved piece by piece: in bounded memory, in parallel, and resumably."""
+"""Load cases solved in separate tasks: in bounded memory, in parallel, and resumably."""
 
 from __future__ import annotations
 
@@ -35,17 +35,17 @@ from fowtio.lifetime.moorings.line_loads import (
     mooring_loads,
 )
 from fowtio.lifetime.sections import contemporaneous_loads, of_any_blade
-from fowtio.parallel import run_pieces
+from fowtio.parallel import run_tasks
 from fowtio.results.checks import loads_alerts, point_alerts
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.loads.contemporaneous import Contemporaneous
 from model.loads.statistics import Statistics
 
-# The pieces do not depend on the number of workers, so any number can resume a run.
-MAX_CASES = 256  # of one operating point in a piece; each piece repeats the closed-loop simulation
-MAX_POINTS = 16  # in a piece; the model is sent to a worker with every piece
-MIN_PIECES = 64  # if there are as many operating points, so that the workers finish together
+# The tasks do not depend on the number of workers, so any number can resume a run.
+MAX_CASES = 256  # of one operating point in a task; each task repeats the closed-loop simulation
+MAX_POINTS = 16  # in a task; the model is sent to a worker with every task
+MIN_TASKS = 64  # if there are as many operating points, so that the workers finish together
 _FAILURES = (FowtioError, ValueError, ArithmeticError)
 
 
@@ -58,12 +58,12 @@ class Work:
     run : callable
         The parallel map that `fowtio.parallel.workers` yields.
     folder : Path or None
-        Keeps every finished piece, so that an interrupted run continues. The name of a file is a
+        Keeps every finished task, so that an interrupted run continues. The name of a file is a
         checksum of code, model, settings and load cases, so other input never reuses it. Nothing
         is kept for a model with code of the user.
     """
 
-    run: Callable[..., list] = run_pieces
+    run: Callable[..., list] = run_tasks
     folder: Path | None = None
 
 
@@ -114,28 +114,28 @@ def solve_rows(
     extras = _Extras(ropes, with_gains, simulations)
 
     # A worker solves groups of load cases, each of which shares one operating point.
-    indices = list(_pieces(cases))
-    pieces = []
-    for piece in indices:
-        groups = [[cases[k] for k in group] for group in piece]
-        has_lowest_wind = piece is indices[0]
-        pieces.append((groups, has_lowest_wind))
+    indices = list(_tasks(cases))
+    tasks = []
+    for task in indices:
+        groups = [[cases[k] for k in group] for group in task]
+        has_lowest_wind = task is indices[0]
+        tasks.append((groups, has_lowest_wind))
 
     # The files are named after their inputs, so that an interrupted run finds them again.
     files = None
     if work.folder:
         model_key = input_key(replace(model, source=None), settings, *extras)
         if model_key:
-            files = [inside(work.folder, f"{input_key(model_key, piece)}.npz") for piece in pieces]
+            files = [inside(work.folder, f"{input_key(model_key, task)}.npz") for task in tasks]
 
-    solve = partial(_solve_piece, model, settings, extras)
-    case_counts = [sum(map(len, piece)) for piece in indices]
-    packed = work.run(solve, pieces, files, "%d of %d load cases", case_counts)
+    solve = partial(_solve_task, model, settings, extras)
+    case_counts = [sum(map(len, task)) for task in indices]
+    packed = work.run(solve, tasks, files, "%d of %d load cases", case_counts)
 
     rows = {}
     distinct_alerts: dict[Alert, Alert] = {}  # equal alerts of many rows share one object
-    for piece, arrays in zip(indices, packed, strict=True):
-        case_indices = [k for group in piece for k in group]
+    for task, arrays in zip(indices, packed, strict=True):
+        case_indices = [k for group in task for k in group]
         for k, row in zip(case_indices, _unpack(arrays), strict=True):
             alerts = tuple(distinct_alerts.setdefault(alert, alert) for alert in row.alerts)
             rows[k] = replace(row, alerts=alerts)
@@ -143,7 +143,7 @@ def solve_rows(
     return [rows[k] for k in range(len(cases))]
 
 
-def _pieces(cases: Sequence[LoadCase]) -> Iterator[list[list[int]]]:
+def _tasks(cases: Sequence[LoadCase]) -> Iterator[list[list[int]]]:
     """Yield indices of load cases, grouped by operating point, in ascending order of wind speed."""
     by_operation = defaultdict(list)
     for k, case in sorted(enumerate(cases), key=lambda item: item[1].wind_speed):
@@ -154,16 +154,16 @@ def _pieces(cases: Sequence[LoadCase]) -> Iterator[list[list[int]]]:
         for group in by_operation.values()
         for start in range(0, len(group), MAX_CASES)
     ]
-    size = int(np.clip(len(groups) // MIN_PIECES, 1, MAX_POINTS))
+    size = int(np.clip(len(groups) // MIN_TASKS, 1, MAX_POINTS))
     for start in range(0, len(groups), size):
         yield groups[start : start + size]
 
 
-def _solve_piece(
-    model: Model, settings: Settings, extras: _Extras, piece: tuple[list[list[LoadCase]], bool]
+def _solve_task(
+    model: Model, settings: Settings, extras: _Extras, task: tuple[list[list[LoadCase]], bool]
 ) -> dict[str, np.ndarray]:
     """Solve groups of load cases; the flag says whether the first has the lowest wind of all."""
-    groups, lowest = piece
+    groups, lowest = task
     rows = []
     for group in groups:
         if group[0].shutdown:
@@ -203,18 +203,18 @@ def _solve_point(
     if not (valid := [case for case in cases if case not in rows]):
         return rows
     try:
-        assembly = assemble_model(model, valid, settings)
-        before = point_alerts(model, valid, assembly.points, settings, lowest_wind=lowest)
+        operating_points = assemble_model(model, valid, settings)
+        before = point_alerts(model, valid, operating_points.points, settings, lowest_wind=lowest)
     except _FAILURES as error:
         return rows | dict.fromkeys(valid, Row(failure=str(error)))
     for case in valid:
         if errors := [str(alert) for alert in before if has_errors([alert], case.name)]:
             rows[case] = Row(failure=" ".join(errors))
     with suppress(*_FAILURES):  # the rest is then solved one by one
-        rows.update(_rows(assembly.with_cases([c for c in valid if c not in rows]), extras))
+        rows.update(_rows(operating_points.with_cases([c for c in valid if c not in rows]), extras))
     for case in (case for case in valid if case not in rows):
         try:
-            rows.update(_rows(assembly.with_cases([case]), extras))
+            rows.update(_rows(operating_points.with_cases([case]), extras))
         except _FAILURES as error:
             rows[case] = Row(failure=str(error))
     alerts = [alert for alert in before if not (alert.states and has_errors([alert]))]
@@ -222,14 +222,14 @@ def _solve_point(
     return rows
 
 
-def _rows(assembly: OperatingPoints, extras: _Extras) -> Iterator[tuple[LoadCase, Row]]:
+def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[LoadCase, Row]]:
     of_locked: dict[LoadCase, list[Contemporaneous]] = defaultdict(list)
 
     def observe(case: LoadCase, locked: LoadCaseResult) -> None:
         if case.safety:
             of_locked[case].append(of_any_blade(locked))
 
-    for item in iter_results(assembly, observe):
+    for item in iter_results(operating_points, observe):
         simulated = None
         if extras.simulations:
             try:
@@ -238,7 +238,7 @@ def _rows(assembly: OperatingPoints, extras: _Extras) -> Iterator[tuple[LoadCase
                 yield item.case, Row(failure=str(error))
                 continue
             item = replace(item, all_statistics=item.all_statistics.covering([simulated]))
-        alerts = loads_alerts(assembly.model, [item])
+        alerts = loads_alerts(operating_points.model, [item])
         if errors := [alert.message for alert in alerts if alert.severity == ERROR]:
             # As in `run`, such a load case has no statistics, so no table can contain it.
             yield item.case, Row(failure=" ".join(errors), alerts=alerts)

@@ -44,8 +44,8 @@ from fowtio.parallel import claim_folder, workers
 from fowtio.progress import log
 from fowtio.study.building.model import build
 from fowtio.study.building.source import Source
-from fowtio.study.forms.writing import form_text
 from fowtio.study.references import Reference
+from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study
 from fowtio.validation.replay.transfer import slowest_period
 from model.dynamics.settings import Settings
@@ -130,22 +130,27 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
             f"OpenFAST is run at the water level of the deck, but {', '.join(tidal)} has another;"
             " remove the WaterLevel, or choose other load cases with --case"
         )
-    assembly = assemble_model(model, cases, source.study.settings)
+    operating_points = assemble_model(model, cases, source.study.settings)
     duration = plan.duration or DURATION
     if plan.event is None and duration >= TEST_RUN:
-        _note_short_records(assembly, cases, plan.seeds * duration)
+        _note_short_records(operating_points, cases, plan.seeds * duration)
     deck = source.deck
     require_coefficients(deck)
     if not plan.as_is:
         deck = in_version_5(deck, folder, wind=any(case.wind_speed for case in cases))
     runs = [
         _write_run(
-            _planned(assembly, source, case, seed, plan), assembly, source, deck, folder, plan
+            _planned(operating_points, source, case, seed, plan),
+            operating_points,
+            source,
+            deck,
+            folder,
+            plan,
         )
         for case in cases
         for seed in range(plan.first_seed, plan.first_seed + plan.seeds)
     ]
-    return _with_references(study, assembly, runs, folder, plan.transient), tuple(runs)
+    return _with_references(study, operating_points, runs, folder, plan.transient), tuple(runs)
 
 
 def in_version_5(deck: Deck, folder: Path, *, wind: bool) -> Deck:
@@ -162,7 +167,7 @@ def in_version_5(deck: Deck, folder: Path, *, wind: bool) -> Deck:
 
 
 def _planned(
-    assembly: OperatingPoints, source: Source, case: LoadCase, seed: int, plan: Plan
+    operating_points: OperatingPoints, source: Source, case: LoadCase, seed: int, plan: Plan
 ) -> Run:
     """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
     assert source.deck is not None
@@ -184,18 +189,24 @@ def _planned(
         transient=plan.transient,
         step=plan.step,
         clearance=plan.clearance,
-        grid_points=assembly.settings.wind_grid,
-        switches=_rotor_switches(source.study, deck, assembly.point_of(case)),
+        grid_points=operating_points.settings.wind_grid,
+        switches=_rotor_switches(source.study, deck, operating_points.point_of(case)),
         shear=shear_exponent(case, deck.shear),
-        intensity=turbulence_intensity(case, assembly.model.options) if case.wind_speed else 0.0,
+        intensity=turbulence_intensity(case, operating_points.model.options)
+        if case.wind_speed
+        else 0.0,
         keeps_waves=has_deck_waves,
         keeps_turbine=is_deck_case and has_wind and not case.wind_speed,
     )
-    return run if plan.event is None else _with_event(run, plan.event, assembly, plan.duration)
+    return (
+        run if plan.event is None else _with_event(run, plan.event, operating_points, plan.duration)
+    )
 
 
-def _with_event(run: Run, event: Event, assembly: OperatingPoints, duration: float | None) -> Run:
-    model, point = assembly.model, assembly.point_of(run.case)
+def _with_event(
+    run: Run, event: Event, operating_points: OperatingPoints, duration: float | None
+) -> Run:
+    model, point = operating_points.model, operating_points.point_of(run.case)
     require_possible(event, point)
     start = 0.0 if isinstance(event, Release) else run.transient
     duration = duration or event_duration(event, model, run.case, point)
@@ -224,11 +235,16 @@ def _rotor_switches(
 
 
 def _write_run(
-    run: Run, assembly: OperatingPoints, source: Source, deck: Deck, folder: Path, plan: Plan
+    run: Run,
+    operating_points: OperatingPoints,
+    source: Source,
+    deck: Deck,
+    folder: Path,
+    plan: Plan,
 ) -> Run:
     """Write the input of a run, unless it has a record; return it with its deck and libraries."""
     assert source.deck is not None
-    point, run_folder = assembly.point_of(run.case), work_folder(folder, run.name)
+    point, run_folder = operating_points.point_of(run.case), work_folder(folder, run.name)
     description, done = _description(run, source.deck), record(folder, run).exists()
     if plan.library is not None and plan.library.is_file():
         description += f"library {hashlib.sha256(plan.library.read_bytes()).hexdigest()}\n"
@@ -332,7 +348,7 @@ def reference_table(study: Study, folder: Path) -> str:
         )
         if r.wind_fields:
             rows[-1]["wind_fields"] = f"{run_folder}/{WIND_FIELD}"
-    lines = form_text(STUDY_FILE, "", {"references": rows}).split("\n")
+    lines = text_by_schema(STUDY_FILE, "", {"references": rows}).split("\n")
     return "\n".join([*lines[2:-2], ""])
 
 
@@ -442,10 +458,10 @@ def _reason(log: str) -> str:
 
 
 def _note_short_records(
-    assembly: OperatingPoints, cases: Sequence[LoadCase], duration: float
+    operating_points: OperatingPoints, cases: Sequence[LoadCase], duration: float
 ) -> None:
     """Warn before the runs if their records are too short for the slowest motion."""
-    points = [assembly.point_of(case) for case in cases]
+    points = [operating_points.point_of(case) for case in cases]
     slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
     if duration < MIN_PERIODS * slowest:
         log.warning(
@@ -456,7 +472,11 @@ def _note_short_records(
 
 
 def _with_references(
-    study: Study, assembly: OperatingPoints, runs: Sequence[Run], folder: Path, transient: float
+    study: Study,
+    operating_points: OperatingPoints,
+    runs: Sequence[Run],
+    folder: Path,
+    transient: float,
 ) -> Study:
     """Return a study with the records as references, by the tolerances that it gives already."""
     given = {r.case: r for r in study.references}
@@ -471,7 +491,7 @@ def _with_references(
         if old := given.get(case):
             new = replace(new, tolerances=old.tolerances, tolerance=old.tolerance)
         references.append(new)
-    return replace(study, cases=assembly.cases, references=tuple(references), decays=())
+    return replace(study, cases=operating_points.cases, references=tuple(references), decays=())
 
 
 def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:

@@ -21,9 +21,9 @@ from fowtio.alerts import (
     WARNING,
     Alert,
     by_cause,
-    counted,
     notes_of,
     plausibility,
+    with_count,
 )
 from fowtio.report.document import (
     EXPLORER,
@@ -248,7 +248,7 @@ def alerts_html(alerts: Sequence[Alert]) -> str:
     out = _serious_html(by_cause(alerts))
     if notes := _notes(alerts):
         rows = "".join(f"<li>{escape(note)}</li>" for note in notes)
-        title = counted(len(notes), "note")
+        title = with_count(len(notes), "note")
         out += f"<details><summary>{title}</summary><ul>{rows}</ul></details>"
     return out
 

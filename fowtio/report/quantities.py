@@ -105,7 +105,7 @@ def display_unit(unit: str) -> tuple[str, float]:
 
 def del_note(settings: Settings) -> str:
     """Return the definition of the DELs with their method."""
-    return f"{DEL_NOTE[:-1]} ({'rainflow' if settings.counted else 'Dirlik'})."
+    return f"{DEL_NOTE[:-1]} ({'rainflow' if settings.rainflow else 'Dirlik'})."
 
 
 def dof_label(dof: str) -> str:

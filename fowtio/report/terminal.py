@@ -17,7 +17,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import ERROR, by_cause, counted, first_few, notes_of
+from fowtio.alerts import ERROR, by_cause, first_few, notes_of, with_count
 from fowtio.progress import handled_by, log
 from fowtio.report.document import EXPLORER, Block, Bullets, Document, Rows, Verbatim
 from fowtio.report.table import MARK, Table, has_mark, marked
@@ -145,7 +145,7 @@ def _text(document: Document, width: int, limit: int | None, *, is_part: bool = 
     footer = [_files(document.files)]
     if limit and not is_part:
         legend = f"{MARK} marks doubtful results. " if any(MARK in text for text in blocks) else ""
-        count = f" and {counted(len(notes), 'note')}" if notes else ""
+        count = f" and {with_count(len(notes), 'note')}" if notes else ""
         if notes or further or document.parts:
             legend += f"--details prints the full results{count}."
         footer.insert(0, _wrapped(legend, width))
@@ -177,7 +177,7 @@ def _table(table: Table, width: int, limit: int | None) -> str:
 
 
 def _omitted(count: int, noun: str) -> str:
-    return f"… and {counted(count, f'more {noun}')} (--details)" if count > 0 else ""
+    return f"… and {with_count(count, f'more {noun}')} (--details)" if count > 0 else ""
 
 
 def _block(block: Block, width: int) -> str:
@@ -217,9 +217,8 @@ def _alert_box(document: Document, width: int, limit: int | None) -> str:
 def _files(files: Sequence[Path]) -> str:
     if not files:
         return ""
-    text = (
-        f"{counted(len(files), 'file')} in {os.path.commonpath([f.parent for f in files]) or '.'}"
-    )
+    folder = os.path.commonpath([f.parent for f in files]) or "."
+    text = f"{with_count(len(files), 'file')} in {folder}"
     reports = [str(f) for f in files if f.suffix == ".html" and f.name != EXPLORER]
     return f"{text}; report: {first_few(reports)}" if reports else text
 

@@ -88,7 +88,7 @@ def _run(
         document = run_document(results, sheets=sheets)
         if figures and document.passed:
             explorer[EXPLORER] = partial(write_explorer, [results], brief=True)
-    if not results.loads:
+    if not results.case_results:
         return document
     document = replace(
         document,

@@ -54,21 +54,21 @@ _STATISTICS = {  # description and unit
 
 
 def study_dataset(
-    assembly: OperatingPoints, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert]
+    operating_points: OperatingPoints, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert]
 ) -> xr.Dataset:
     """Return the results of load cases with their operating points, hull and moorings.
 
     To the dimensions of `case_dataset` it adds operating_point, dof, mode, line and those of the
     hydrodynamic coefficients.
     """
-    operations = [point.operation for point in assembly.points]
+    operations = [point.operation for point in operating_points.points]
     indices = [operations.index(item.point.operation) for item in loads]
     variables = {
         "case_operating_point": variable("case", indices, "index along operating_point"),
-        **_points(assembly),
-        **_hydro(assembly),
-        **_moorings(assembly),
-        **_line_tensions(assembly, loads),
+        **_points(operating_points),
+        **_hydro(operating_points),
+        **_moorings(operating_points),
+        **_line_tensions(operating_points, loads),
     }
     now = datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
     return (
@@ -76,12 +76,12 @@ def study_dataset(
         .assign(variables)
         .set_coords("dof_unit")
         .assign_attrs(
-            origin(assembly.model),
-            history=f"{now} {repeat_command(assembly)}",
+            origin(operating_points.model),
+            history=f"{now} {repeat_command(operating_points)}",
             notes="\n".join(f"{alert.severity}: {alert}" for alert in alerts),
-            gravity=assembly.model.gravity,
-            water_density=assembly.model.density,
-            water_depth=assembly.model.depth,
+            gravity=operating_points.model.gravity,
+            water_density=operating_points.model.density,
+            water_depth=operating_points.model.depth,
         )
     )
 
@@ -219,8 +219,8 @@ def _statistics(statistics: Statistics) -> dict[str, xr.Variable]:
     return variables
 
 
-def _points(assembly: OperatingPoints) -> dict[str, xr.Variable]:
-    points, names, dofs = assembly.points, _modes(assembly), _dofs(assembly)
+def _points(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
+    points, names, dofs = operating_points.points, _modes(operating_points), _dofs(operating_points)
     square, by_mode = "operating_point dof dof_column", "operating_point mode"
     period, damping, shape = [], [], []
     for point in points:
@@ -259,8 +259,8 @@ def _points(assembly: OperatingPoints) -> dict[str, xr.Variable]:
     }
 
 
-def _hydro(assembly: OperatingPoints) -> dict[str, xr.Variable]:
-    hydro = tabulated(assembly.model.hydro)
+def _hydro(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
+    hydro = tabulated(operating_points.model.hydro)
     frequency, heading, square = "hydro_frequency", "hydro_heading", "motion motion_column"
     omega_text = "angular frequency of the hydrodynamic coefficients"
     infinite = infinite_added_mass(hydro)
@@ -285,13 +285,13 @@ def _hydro(assembly: OperatingPoints) -> dict[str, xr.Variable]:
     return out
 
 
-def _moorings(assembly: OperatingPoints) -> dict[str, xr.Variable]:
-    system, states = assembly.model.mooring, assembly.mooring_states
+def _moorings(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
+    system, states = operating_points.model.mooring, operating_points.mooring_states
     if system is None:
         return {}
     point, line = "operating_point", "operating_point line"
     # Each operating point has the moorings at its own water level.
-    systems = [p.system.mooring for p in assembly.points if p.system.mooring]
+    systems = [p.system.mooring for p in operating_points.points if p.system.mooring]
     shapes, tensions = zip(*map(line_profiles, systems, states), strict=True)
     offset, force, moved = force_offset_curve(system, 0.0, [s.offset for s in states])
     out = {
@@ -330,10 +330,10 @@ def _moorings(assembly: OperatingPoints) -> dict[str, xr.Variable]:
 
 
 def _line_tensions(
-    assembly: OperatingPoints, loads: Sequence[LoadCaseResult]
+    operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]
 ) -> dict[str, xr.Variable]:
     """Return the deviation of the tension along dynamic lines."""
-    if assembly.model.mooring is None or any(item.response.lines is None for item in loads):
+    if operating_points.model.mooring is None or any(item.response.lines is None for item in loads):
         return {}
     deviation = []
     for item in loads:
@@ -369,9 +369,11 @@ def _on_dofs(values: np.ndarray, old_dofs: Sequence[str], dofs: Sequence[str]) -
     return values
 
 
-def _dofs(assembly: OperatingPoints) -> list[str]:
-    return list(dict.fromkeys(dof for point in assembly.points for dof in point.matrices.dofs))
+def _dofs(operating_points: OperatingPoints) -> list[str]:
+    return list(
+        dict.fromkeys(dof for point in operating_points.points for dof in point.matrices.dofs)
+    )
 
 
-def _modes(assembly: OperatingPoints) -> list[str]:
-    return list(dict.fromkeys(n for p in assembly.points for n in p.modes.names))
+def _modes(operating_points: OperatingPoints) -> list[str]:
+    return list(dict.fromkeys(n for p in operating_points.points for n in p.modes.names))

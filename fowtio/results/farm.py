@@ -16,6 +16,7 @@ from fowtio.errors import ModelError, require_type
 from fowtio.progress import Progress, entry_point
 from fowtio.results.checks.farm import farm_alerts, farm_loads_alerts
 from fowtio.results.labelled import statistics_frame
+from model.deprecation import renamed_attribute
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 
@@ -28,7 +29,7 @@ class FarmResults:
     ----------
     points : tuple of FarmPoint
         Of each load case: `position` is the coupled equilibrium, and `modes` the coupled modes.
-    loads : tuple of FarmCaseResult
+    case_results : tuple of FarmCaseResult
         `floaters` holds the `LoadCaseResult` of each floater by name, and `tensions` the statistics
         of the shared moorings.
     """
@@ -37,21 +38,23 @@ class FarmResults:
     settings: Settings
     cases: tuple[LoadCase, ...]
     points: tuple[FarmPoint, ...]
-    loads: tuple[FarmCaseResult, ...] = ()
+    case_results: tuple[FarmCaseResult, ...] = ()
     alerts: tuple[Alert, ...] = ()
+
+    loads = renamed_attribute("loads", "case_results", since="0.6.0")
 
     __repr__ = brief_repr
 
     def __iter__(self) -> Iterator[FarmCaseResult]:
-        return iter(self.loads)
+        return iter(self.case_results)
 
     def __getitem__(self, key: int | str) -> FarmCaseResult:
-        return self.loads[position_of(key, [item.case for item in self.loads])]
+        return self.case_results[position_of(key, [item.case for item in self.case_results])]
 
     def to_pandas(self) -> pd.DataFrame:
         """Return the statistics in SI units, by load case and by FLOATER.CHANNEL or tension."""
         tables = {}
-        for item in self.loads:
+        for item in self.case_results:
             parts = [
                 statistics_frame(result.all_statistics).add_prefix(f"{name}.", axis="index")
                 for name, result in item.floaters.items()
@@ -128,7 +131,7 @@ def run_farm(farm: Farm) -> FarmResults:
     assembled = assemble_farm(farm)
     results = _solved(assembled, assembled.alerts)
     valid = (item for item in results if not has_errors(results.alerts, item.case.name))
-    return replace(results, loads=tuple(valid))
+    return replace(results, case_results=tuple(valid))
 
 
 def _solved(assembled: FarmResults, excluding: tuple[Alert, ...]) -> FarmResults:
@@ -139,4 +142,4 @@ def _solved(assembled: FarmResults, excluding: tuple[Alert, ...]) -> FarmResults
         if not has_errors(excluding, case.name)
     )
     alerts = by_severity([*assembled.alerts, *farm_loads_alerts(farm, loads)])
-    return replace(assembled, loads=loads, alerts=tuple(alerts))
+    return replace(assembled, case_results=loads, alerts=tuple(alerts))

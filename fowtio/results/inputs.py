@@ -32,16 +32,22 @@ def input_files(model: Model) -> list[Path]:
     return list({Path(os.path.abspath(f)): None for f in files if Path(f).is_file()})
 
 
-def repeat_command(assembly: OperatingPoints, command: str = "run", folder: str = "results") -> str:
+def repeat_command(
+    operating_points: OperatingPoints, command: str = "run", folder: str = "results"
+) -> str:
     """Return the command line that repeats an analysis in the folder of its study.
 
     It is empty if the model, the settings or the load cases were given in Python.
     """
-    source = assembly.model.source
-    if source is None or assembly.model.changes or assembly.settings != source.study.settings:
+    source = operating_points.model.source
+    if (
+        source is None
+        or operating_points.model.changes
+        or operating_points.settings != source.study.settings
+    ):
         return ""
     in_file = [case for case in source.load_cases if case.line or not source.study.cases]
-    if any(case not in in_file for case in assembly.cases):
+    if any(case not in in_file for case in operating_points.cases):
         return ""
     name = source.study.path.name
     quoted = f'"{name}"' if " " in name else name

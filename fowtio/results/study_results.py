@@ -11,12 +11,12 @@ from typing import Any
 import pandas as pd
 import xarray as xr
 
-from fowtio.alerts import ERROR, WARNING, Alert, by_severity, counted, has_errors
+from fowtio.alerts import ERROR, WARNING, Alert, by_severity, has_errors, with_count
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import (
     OperatingPoints,
-    as_assembly,
+    as_operating_points,
     assemble_model,
     modal_points,
 )
@@ -27,7 +27,7 @@ from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import Progress, entry_point
 from fowtio.report.html import alerts_html
 from fowtio.results import tables
-from fowtio.results.checks import assembly_alerts, loads_alerts
+from fowtio.results.checks import loads_alerts, operating_point_alerts
 from fowtio.results.dataset import case_dataset, study_dataset
 from fowtio.results.labelled import Labelled, NaturalModes, StatisticsTable, statistics_frame
 from fowtio.results.simulation import simulated_series
@@ -94,42 +94,42 @@ class StudyResults(Results, Labelled):
         Those of all load cases, with the further dimension `case`.
     points : tuple of OperatingPoint
         With mean position and natural modes, in ascending order of wind speed.
-    loads : tuple of LabelledResult
+    case_results : tuple of LabelledResult
         In the order of the load cases. `run_study` omits those with an error among the alerts.
     alerts : tuple of Alert
         What is wrong or doubtful in the model and its results, errors first.
     """
 
-    loads: tuple[LabelledResult, ...]
+    case_results: tuple[LabelledResult, ...]
     alerts: tuple[Alert, ...]
 
     def __repr__(self) -> str:
-        names = shorten(", ".join(item.case.name for item in self.loads), 80)
+        names = shorten(", ".join(item.case.name for item in self.case_results), 80)
         severities = [alert.severity for alert in self.alerts]
-        alerts = ", ".join(counted(severities.count(kind), kind) for kind in (ERROR, WARNING))
-        return f"<Results of {counted(len(self), 'load case')} ({names}): {alerts}>"
+        alerts = ", ".join(with_count(severities.count(kind), kind) for kind in (ERROR, WARNING))
+        return f"<Results of {with_count(len(self), 'load case')} ({names}): {alerts}>"
 
     @classmethod
     def of(
         cls,
-        assembly: OperatingPoints,
+        operating_points: OperatingPoints,
         loads: Iterable[LoadCaseResult],
         alerts: Sequence[Alert] | None = None,
     ) -> StudyResults:
-        """Check and wrap the results of an assembly, whose `assembly_alerts` may be known."""
-        alerts = assembly_alerts(assembly) if alerts is None else alerts
+        """Check and wrap results. `alerts` are the `operating_point_alerts`, if already known."""
+        alerts = operating_point_alerts(operating_points) if alerts is None else alerts
         wrapped = tuple(map(LabelledResult.of, loads))
         return cls(
-            model=assembly.model,
-            settings=assembly.settings,
-            cases=assembly.cases,
-            points=assembly.points,
-            loads=wrapped,
-            alerts=tuple(by_severity([*alerts, *loads_alerts(assembly.model, wrapped)])),
+            model=operating_points.model,
+            settings=operating_points.settings,
+            cases=operating_points.cases,
+            points=operating_points.points,
+            case_results=wrapped,
+            alerts=tuple(by_severity([*alerts, *loads_alerts(operating_points.model, wrapped)])),
         )
 
     def _case_results(self) -> tuple[LoadCaseResult, ...]:
-        return self.loads
+        return self.case_results
 
     def to_pandas(self, *, resultants: bool = False) -> pd.DataFrame:
         """Return the statistics in SI units by `case` and `channel`, optionally with resultants.
@@ -144,11 +144,13 @@ class StudyResults(Results, Labelled):
         ModelError
             No load case has a result.
         """
-        if not self.loads:
+        if not self.case_results:
             errors = " ".join(alert.message for alert in self.alerts if alert.severity == ERROR)
             raise ModelError(f"no load case has a result. {errors}".strip())
-        frames = [item.to_pandas(resultants=resultants) for item in self.loads]
-        return pd.concat(frames, keys=[item.case.name for item in self.loads], names=["case"])
+        frames = [item.to_pandas(resultants=resultants) for item in self.case_results]
+        return pd.concat(
+            frames, keys=[item.case.name for item in self.case_results], names=["case"]
+        )
 
     def to_xarray(self) -> xr.Dataset:
         """Return everything that the file results.nc holds, in SI units.
@@ -156,10 +158,10 @@ class StudyResults(Results, Labelled):
         These are transfer functions, spectra and statistics of the load cases, natural modes,
         matrices, hydrodynamic coefficients and moorings. The attributes hold the settings.
         """
-        return study_dataset(self, self.loads, self.alerts)
+        return study_dataset(self, self.case_results, self.alerts)
 
     def _repr_html_(self) -> str:
-        summary = [tables.summary(self.loads)] if self.loads else []
+        summary = [tables.summary(self.case_results)] if self.case_results else []
         shown = [tables.periods_by_point(self), *summary]
         return "\n".join([alerts_html(self.alerts), *(table._repr_html_() for table in shown)])
 
@@ -215,8 +217,8 @@ def analyse(
         cases = model.source.load_cases if model.source else ()
     if not (cases := tuple(cases)):
         raise ModelError("there are no load cases to analyse; pass a list of fowtio.LoadCase")
-    assembly = assemble_model(model, cases, settings or model.settings)
-    return StudyResults.of(assembly, solve_cases(assembly))
+    operating_points = assemble_model(model, cases, settings or model.settings)
+    return StudyResults.of(operating_points, solve_cases(operating_points))
 
 
 @entry_point
@@ -245,13 +247,15 @@ def run_study(study: Study | str | Path, *, progress: Progress | None = None) ->
     >>> results = fowtio.run_study("my_study/oc4.fowt")
     >>> results.plot.rao("PtfmPitch")
     """
-    assembly = as_assembly(build(study))
-    alerts = assembly_alerts(assembly)
+    operating_points = as_operating_points(build(study))
+    alerts = operating_point_alerts(operating_points)
     # An error can be known before a load case is solved, or only from its response.
-    plausible = [c for c in assembly.cases if not has_errors(alerts, c.name)]
-    results = StudyResults.of(assembly, solve_cases(assembly, plausible), alerts)
-    valid = (item for item in results.loads if not has_errors(results.alerts, item.case.name))
-    return replace(results, loads=tuple(valid))
+    plausible = [c for c in operating_points.cases if not has_errors(alerts, c.name)]
+    results = StudyResults.of(operating_points, solve_cases(operating_points, plausible), alerts)
+    valid = (
+        item for item in results.case_results if not has_errors(results.alerts, item.case.name)
+    )
+    return replace(results, case_results=tuple(valid))
 
 
 class StudyModel(Model):

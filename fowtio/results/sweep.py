@@ -26,7 +26,7 @@ from fowtio.analysis.locked_rotors import locked_rotors
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.variants import analyse_variant
-from fowtio.cache import kept
+from fowtio.cache import memory_cached
 from fowtio.errors import CaseError, CheckError, ModelError, require_type
 from fowtio.formats.results import variable
 from fowtio.parallel import workers
@@ -110,7 +110,7 @@ class _Solver:
         results = analyse(model, [self.cases[case]], self.settings)
         if errors := [alert.message for alert in results.alerts if alert.severity == ERROR]:
             raise ModelError(" ".join(errors))
-        return results.loads[0]
+        return results[0]
 
     def _reused(self, model: Model, case: int) -> LoadCaseResult | None:
         """Return the result with the turbine of the reference design; None if that fails."""
@@ -122,7 +122,7 @@ class _Solver:
                 return []
             return [] if locked_rotors(result.point) else [result]
 
-        known = kept("reference design", f"{self.token} {case}", reference, 2)
+        known = memory_cached("reference design", f"{self.token} {case}", reference, 2)
         try:
             return analyse_variant(model, known[0]) if known else None
         except _NO_SOLUTION:
@@ -246,7 +246,7 @@ def reuse_error(reused: Statistics, full: Statistics) -> float:
     reused, errors = reused.select(full.names), []
     for name in ESTIMATES:
         exact = getattr(full, name)
-        is_range = name in ("std", "equivalent")
+        is_range = name in ("std", "equivalent_range")
         size = np.maximum(exact, floor) if is_range else largest
         counted = varying if is_range else loaded
         errors.extend(np.abs(getattr(reused, name) - exact)[counted] / size[counted])

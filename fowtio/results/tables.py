@@ -127,10 +127,10 @@ def _turbulence(case: LoadCase) -> str:
     return f"{100 * case.turbulence:g} %"
 
 
-def conditions(assembly: OperatingPoints) -> Table:
+def conditions(operating_points: OperatingPoints) -> Table:
     """Return the load cases of a study."""
     rows = []
-    for case in assembly.cases:
+    for case in operating_points.cases:
         sea, no_waves = case.sea, case.sea.kind == "still"
         spreading = "long-crested" if sea.spreading is None else f"cos²ˢ, s = {sea.spreading:g}"
         if sea.spreading and sea.spreading_range < 2 * np.pi:
@@ -188,12 +188,14 @@ def _main_loads(item: LoadCaseResult) -> dict[str, object]:
         if name in statistics.names:
             k, label = statistics.index(name), channel_label(name)
             unit, factor = display_unit(statistics.units[k])
-            out[f"{label}, DEL [{unit}]"] = float(statistics.equivalent[k]) * factor
+            out[f"{label}, DEL [{unit}]"] = float(statistics.equivalent_range[k]) * factor
             if name not in of_tower:
                 extreme = max(statistics.maximum[k], statistics.minimum[k], key=abs)
                 out[f"{label}, expected extreme [{unit}]"] = float(extreme) * factor
     if lines := tension_channels(statistics.names):
-        out["Line tension, largest DEL [kN]"] = float(statistics.equivalent[lines].max()) * 1e-3
+        out["Line tension, largest DEL [kN]"] = (
+            float(statistics.equivalent_range[lines].max()) * 1e-3
+        )
     return out
 
 
@@ -224,32 +226,34 @@ def _of_rotor(mode: str) -> bool:
     return mode in ROTOR_DOFS or mode.startswith(BLADE_MODES)
 
 
-def periods_by_point(assembly: OperatingPoints) -> Table:
+def periods_by_point(operating_points: OperatingPoints) -> Table:
     """Return the natural periods of platform and tower, with one row for each operating point."""
-    return _by_point(assembly, "Natural periods", "s", lambda m: map(_period, m.frequency))
+    return _by_point(operating_points, "Natural periods", "s", lambda m: map(_period, m.frequency))
 
 
-def damping_by_point(assembly: OperatingPoints) -> Table:
+def damping_by_point(operating_points: OperatingPoints) -> Table:
     """Return the damping ratios of the modes of `periods_by_point`."""
     title = "Damping ratios without drag"
-    return _by_point(assembly, title, "%", lambda m: map(damping_cell, m.damping_ratio))
+    return _by_point(operating_points, title, "%", lambda m: map(damping_cell, m.damping_ratio))
 
 
 def _by_point(
-    assembly: OperatingPoints, title: str, unit: str, cells: Callable[[Modes], Iterable]
+    operating_points: OperatingPoints, title: str, unit: str, cells: Callable[[Modes], Iterable]
 ) -> Table:
-    values = {p: dict(zip(p.modes.names, cells(p.modes), strict=True)) for p in assembly.points}
+    values = {
+        p: dict(zip(p.modes.names, cells(p.modes), strict=True)) for p in operating_points.points
+    }
     main = (*PLATFORM_DOFS, *TOWER_MODES[::2], "hull1")
     names = [name for name in main if any(name in row for row in values.values())]
     return Table(
         name=slug(title),
         title=title,
         columns=columns("Operating point", *(f"{dof_label(name)} [{unit}]" for name in names)),
-        rows=tuple((assembly.label(p), *map(row.get, names)) for p, row in values.items()),
+        rows=tuple((operating_points.label(p), *map(row.get, names)) for p, row in values.items()),
     )
 
 
-def natural_periods(assembly: OperatingPoints, *, without_memory: bool = False) -> Table:
+def natural_periods(operating_points: OperatingPoints, *, without_memory: bool = False) -> Table:
     """Return the natural modes of every operating point.
 
     `without_memory` adds the periods with the infinite-frequency added mass, which take as long to
@@ -258,15 +262,15 @@ def natural_periods(assembly: OperatingPoints, *, without_memory: bool = False) 
     headings = "Operating point | Mode | Period [s] | Frequency [Hz] | Damping without drag [%]"
     if without_memory:
         headings += " | Period with infinite-frequency added mass [s]"
-    closed = any(ROTOR_SIGNALS[0] in point.system.dofs for point in assembly.points)
+    closed = any(ROTOR_SIGNALS[0] in point.system.dofs for point in operating_points.points)
     rows = []
-    for point in assembly.points:
+    for point in operating_points.points:
         modes = point.modes
         for k, omega in enumerate(modes.frequency.tolist()):
             cells = [_period(omega), omega / (2 * np.pi), damping_cell(modes.damping_ratio[k])]
             if without_memory:
                 cells.append(_period(modes.frequency_infinite[k]))
-            rows.append((assembly.label(point), dof_label(modes.names[k]), *cells))
+            rows.append((operating_points.label(point), dof_label(modes.names[k]), *cells))
     return Table(
         name="natural_periods",
         title="Natural periods",
@@ -282,9 +286,9 @@ def natural_periods(assembly: OperatingPoints, *, without_memory: bool = False) 
     )
 
 
-def published_periods(assembly: OperatingPoints) -> Table | None:
+def published_periods(operating_points: OperatingPoints) -> Table | None:
     """Return the natural periods and the published ones; None without any."""
-    point, source = assembly.points[0], assembly.model.source
+    point, source = operating_points.points[0], operating_points.model.source
     frequencies = np.column_stack([point.modes.frequency, point.modes.frequency_infinite])
     periods = dict(zip(point.modes.names, (2 * np.pi / frequencies).tolist(), strict=True))
     rows = tuple(
@@ -332,11 +336,14 @@ def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     )
 
 
-def mean_offsets(assembly: OperatingPoints) -> Table:
+def mean_offsets(operating_points: OperatingPoints) -> Table:
     """Return the equilibrium of every operating point."""
-    dofs = [dof for p in assembly.points for dof in p.mean_offset if dof not in ROTOR_SIGNALS]
+    dofs = [
+        dof for p in operating_points.points for dof in p.mean_offset if dof not in ROTOR_SIGNALS
+    ]
     rows = [
-        {"Operating point": assembly.label(p), **offset_cells(p, dofs)} for p in assembly.points
+        {"Operating point": operating_points.label(p), **offset_cells(p, dofs)}
+        for p in operating_points.points
     ]
     note = (
         "Equilibrium in the mean wind and current. The means of a load case also include "
@@ -422,9 +429,11 @@ def settings_table(settings: Settings) -> Table:
     )
 
 
-def mooring_tensions(assembly: OperatingPoints, loads: Sequence[LoadCaseResult]) -> Table | None:
+def mooring_tensions(
+    operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]
+) -> Table | None:
     """Return the statistics of the mooring tensions; None without moorings."""
-    system = assembly.model.mooring
+    system = operating_points.model.mooring
     if system is None:
         return None
     kinds = [[system.point_kind[k] for k in end] for end in (system.end_a, system.end_b)]
@@ -483,7 +492,7 @@ def statistics_table(item: LoadCaseResult) -> Table:
         periods = [float(statistics.zero_crossing_period[k]), _peak(peak_period[k], item.omega)]
         row[4:4] = [None, None] if at_rest(row[1], unit) else periods
         is_load = statistics.units[k] in LOAD_UNITS
-        fatigue = float(statistics.exponent[k]), float(statistics.equivalent[k]) * factor
+        fatigue = float(statistics.exponent[k]), float(statistics.equivalent_range[k]) * factor
         label = channel_label(name)
         if name in too_low:
             label += " (too low without blade data)"
@@ -520,12 +529,12 @@ def _std_by_cause(item: LoadCaseResult) -> list[np.ndarray]:
     return list(item.statistics.std * np.sqrt(variances / np.where(total > 0, total, np.inf)))
 
 
-def contributions(assembly: OperatingPoints, point: OperatingPoint) -> Table:
+def contributions(operating_points: OperatingPoints, point: OperatingPoint) -> Table:
     """Return mass, stiffness and force of all parts of the equation of motion."""
     parts = all_parts(point.system, point.mean)
     rows = [_contribution(p, p.force - p.stiffness @ (point.mean.offset - p.point)) for p in parts]
     total = [sum(row[k] for row in rows) for k in range(1, 10)]
-    where = assembly.label(point)
+    where = operating_points.label(point)
     return Table(
         name=f"contributions_{slug(where)}",
         title=f"Contributions to the equation of motion, {where}",
@@ -535,15 +544,15 @@ def contributions(assembly: OperatingPoints, point: OperatingPoint) -> Table:
     )
 
 
-def mass_and_stiffness(assembly: OperatingPoints) -> Table:
+def mass_and_stiffness(operating_points: OperatingPoints) -> Table:
     """Return the matrices among the first point's `contributions`, with the metacentric height."""
-    point, model = assembly.points[0], assembly.model
-    table = contributions(assembly, point)
+    point, model = operating_points.points[0], operating_points.model
+    table = contributions(operating_points, point)
     count = 1 + sum(kind != "force" for kind, *_ in _CONTRIBUTIONS)
     roll, pitch = model.metacentric_heights
     return Table(
         name="mass_and_stiffness",
-        title=f"Mass and stiffness by source, {assembly.label(point)};"
+        title=f"Mass and stiffness by source, {operating_points.label(point)};"
         f" metacentric height {pitch:.3g} m",
         columns=table.columns[:count],
         rows=tuple(row[:count] for row in table.rows),
@@ -554,11 +563,11 @@ def mass_and_stiffness(assembly: OperatingPoints) -> Table:
     )
 
 
-def subtracted_parts(assembly: OperatingPoints, point: OperatingPoint) -> Table | None:
+def subtracted_parts(operating_points: OperatingPoints, point: OperatingPoint) -> Table | None:
     """Return the parts subtracted from the linearisation; None without any."""
     if not point.subtracted_parts:
         return None
-    where = assembly.label(point)
+    where = operating_points.label(point)
     return Table(
         name=f"subtracted_parts_{slug(where)}",
         title=f"Subtracted from the linearisation to obtain the turbine, {where}",
@@ -572,10 +581,13 @@ def subtracted_parts(assembly: OperatingPoints, point: OperatingPoint) -> Table 
     )
 
 
-def assumptions(assembly: OperatingPoints) -> list[str]:
+def assumptions(operating_points: OperatingPoints) -> list[str]:
     """Return the assumptions of a model and of its options."""
-    model = assembly.model
-    listed = [*method_assumptions(model.options, assembly.cases), *_moorings(assembly)]
+    model = operating_points.model
+    listed = [
+        *method_assumptions(model.options, operating_points.cases),
+        *_moorings(operating_points),
+    ]
     if model.drift is None and model.drift_members is None:
         listed.append("Second-order wave drift forces are omitted.")
     return listed
@@ -594,8 +606,8 @@ def method_assumptions(options: ModelOptions, cases: Sequence[LoadCase]) -> list
     ]
 
 
-def _moorings(assembly: OperatingPoints) -> list[str]:
-    mooring = assembly.model.mooring
+def _moorings(operating_points: OperatingPoints) -> list[str]:
+    mooring = operating_points.model.mooring
     if mooring is None:
         return []
     if mooring.dynamics is None:

@@ -12,7 +12,7 @@ import numpy as np
 from fowtio.alerts import Alert, notes_of
 from fowtio.atomic import write_file
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.deck.account.entries import account
+from fowtio.formats.deck.coverage.entries import input_coverage
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
@@ -54,7 +54,7 @@ from model.turbine.structure.tower_fe import (
 )
 from model.turbine.structure.turbine import TurbineStructure, platform_matrices
 
-_PARTS = ("always", "platform", "structure", "rigid rotor")  # of the account of inputs
+_PARTS = ("always", "platform", "structure", "rigid rotor")  # of the input coverage
 _MODES = {  # label, and name of the polynomial in ElastoDyn's tower file
     "tower_fa1": ("fore-aft 1", "TwFAM1Sh"),
     "tower_fa2": ("fore-aft 2", "TwFAM2Sh"),
@@ -168,7 +168,7 @@ def tower_report(path: str | Path) -> TowerReport:
     except ValueError as error:
         raise ModelError(f"{path}: {error}") from None
     alone = [clamped_frequencies(structure, (name,))[0] for name in ("tower_fa1", "tower_ss1")]
-    inputs = deck.not_modelled if deck else account("elastodyn", path)
+    inputs = deck.not_modelled if deck else input_coverage("elastodyn", path)
     structural = [entry for entry in inputs if entry.module != "seastate"]
     alerts = tuple(entry_alerts(structural, dict.fromkeys(_PARTS, ())))
     return TowerReport(

@@ -8,8 +8,16 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.study.forms.form import Form, FormTable, Value, defaults_of, entries, entry, read_form
-from fowtio.study.forms.kinds import LENGTH, TEXT, choice, number
+from fowtio.study.schemas.kinds import LENGTH, TEXT, choice, number
+from fowtio.study.schemas.schema import (
+    Schema,
+    TableSchema,
+    Value,
+    defaults_of,
+    entries,
+    entry,
+    read_by_schema,
+)
 from model.sizing.anchors import DRAG_SOILS, PILE_SOILS, SAFETY
 from model.sizing.cost import PlateLayout, Prices
 from model.sizing.energy import Finance
@@ -126,7 +134,7 @@ _DESIGNS = (
     Value("AnchorRadius", "anchor_radius", number("m"), "tower axis to the anchors"),
     Value("LineLength", "length", number("m"), "unstretched length of a line"),
 )
-COST_FILE = Form(
+COST_FILE = Schema(
     what="cost file",
     title="FOWTIO COST FILE",
     suffix=".cost",
@@ -135,7 +143,7 @@ COST_FILE = Form(
         "SITE AND MOORING": entries(CostFile) + _LINES,
         "FABRICATION AND PRICES": _PLATES + _PRICES,
         "ENERGY": _FINANCE,
-        "DESIGNS": (FormTable("NDesigns", "designs", "DESIGNS", _DESIGNS),),
+        "DESIGNS": (TableSchema("NDesigns", "designs", "DESIGNS", _DESIGNS),),
     },
 )
 
@@ -150,7 +158,7 @@ def read_cost(name: str | Path) -> CostFile:
     FormatError
         The file does not exist or is no cost file.
     """
-    contents = read_form(COST_FILE, name)
+    contents = read_by_schema(COST_FILE, name)
     soils = tuple(DRAG_SOILS if contents["anchor"] == "drag" else PILE_SOILS)
     if contents.sound("anchor", "soil") and contents["soil"] not in (None, *soils):
         text = f"Soil is {contents['soil']!r}, expected one of {', '.join(soils)} for this anchor"

@@ -10,9 +10,9 @@ from math import dist
 from pathlib import Path
 
 from fowtio.formats.deck.farm import FARM_SUFFIX, FarmDeck, read_farm_deck
-from fowtio.study.forms.form import Contents, FormTable, Value, entries, entry
-from fowtio.study.forms.kinds import FILE, TEXT, number
 from fowtio.study.load_cases import TURBULENCE
+from fowtio.study.schemas.kinds import FILE, TEXT, number
+from fowtio.study.schemas.schema import Contents, TableSchema, Value, entries, entry
 
 _SAME_PLACE = 1.0  # m between two floaters
 
@@ -61,8 +61,8 @@ class FarmLayout:
 
 FARM = (
     Value("SharedMooring", "shared_mooring", FILE, "MoorDyn file of several floaters", None),
-    FormTable("NFloaters", "floaters", "FLOATERS", entries(FloaterEntry)),
-    FormTable("NWinds", "winds", "WINDS", entries(WindEntry)),
+    TableSchema("NFloaters", "floaters", "FLOATERS", entries(FloaterEntry)),
+    TableSchema("NWinds", "winds", "WINDS", entries(WindEntry)),
 )
 
 

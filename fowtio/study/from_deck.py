@@ -21,9 +21,9 @@ from fowtio.formats.openfast.linearisation import WIND_SPEED, has_free_generator
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.text import find_file, find_paths, read_lines
 from fowtio.study.deck_case import deck_load_case
-from fowtio.study.forms.writing import form_text
 from fowtio.study.load_cases import FROM_DECK, load_case_row
 from fowtio.study.obstacles import why_no_operation
+from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry
 from model.environment.sea import SeaState
 from model.turbine.aero.performance import operating_schedule, rotor_performance
@@ -120,7 +120,7 @@ def write_deck_study(
     sea, more, note = _sea(model)
     values |= more | {"linearisations": linearisations} if linearisations else more
     values["cases"] = _rows(model, speeds, sea, notes, tabulated=tabulated)
-    text = form_text(STUDY_FILE, model.title or model.path.stem, values)
+    text = text_by_schema(STUDY_FILE, model.title or model.path.stem, values)
     write_file(path, text)
     return path, on_files + notes + note
 

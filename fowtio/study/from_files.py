@@ -23,9 +23,9 @@ from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.output import OPENFAST_OUT
 from fowtio.formats.registry import recognise
 from fowtio.study.building.parts import MOORINGS, missing_inputs
-from fowtio.study.forms.writing import form_text
 from fowtio.study.from_deck import TURBULENCE, find_linearisations, linearisation_rows, paths_below
 from fowtio.study.parts import Parts
+from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry, Study
 from fowtio.study.turbine.lin_files import LinFiles
 
@@ -152,7 +152,7 @@ def _text(
         | {"turbulence": TURBULENCE if speed else None}
         for name, speed in [(_name(entry), entry.wind_speed) for entry in entries] or [("0", 0.0)]
     ]
-    text = form_text(STUDY_FILE, f"Floating turbine from the folder {title}", values)
+    text = text_by_schema(STUDY_FILE, f"Floating turbine from the folder {title}", values)
     text = re.sub(r"(?m)^((?:wind_\S+ +)?)nan {1,5}", r"\1UNKNOWN ", text)
     return re.sub(rf'"DEFAULT"(?= +({"|".join(needed)}) +-)', "UNKNOWN  ", text)
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import INFO, Alert, counted
+from fowtio.alerts import INFO, Alert, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.metocean.columns import (
@@ -21,7 +21,6 @@ from fowtio.formats.metocean.columns import (
     split_heading,
 )
 from fowtio.formats.text import is_number, number, read_lines
-from fowtio.study.forms.form import REQUIRED, Form, read_table
 from fowtio.study.load_cases import (
     LOAD_CASES,
     NOISE_BAND,
@@ -31,6 +30,7 @@ from fowtio.study.load_cases import (
     parse_load_cases,
 )
 from fowtio.study.scatter_matrix import Rows, WindClass, is_scatter_matrix, scatter_rows
+from fowtio.study.schemas.schema import REQUIRED, Schema, read_table
 from fowtio.study.site import Site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import peak_period_of
@@ -45,7 +45,7 @@ _COLUMNS = (
     *(replace(column, **_UNLIKE_STUDY.get(column.name, {})) for column in LOAD_CASES.columns),
     *SHUTDOWN_COLUMNS,
 )
-LOAD_CASE_FILE = Form(
+LOAD_CASE_FILE = Schema(
     what="table of load cases",
     sections={
         "": (replace(LOAD_CASES, name="load cases", columns=_COLUMNS, minimum=1), *NOISE_BAND)
@@ -354,7 +354,7 @@ class _Columns:
         idling = ["idling" if speed and conditions.idles(speed) else "" for speed in speeds]
         if any(idling) and (count := self._fill("Turbine", idling)):
             yield _note(
-                f"The turbine idles in {counted(count, 'row')} outside its operating range of "
+                f"The turbine idles in {with_count(count, 'row')} outside its operating range of "
                 f"{conditions.cut_in:g} to {conditions.cut_out:g} m/s (--cut-in, --cut-out)."
             )
 

@@ -14,8 +14,8 @@ from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import read_deck_sea
 from fowtio.formats.text import number as read_number
 from fowtio.formats.text import read_lines
-from fowtio.study.forms.form import Contents, FormTable, Value
-from fowtio.study.forms.kinds import FILE, TEXT, Kind, choice, number, opened
+from fowtio.study.schemas.kinds import FILE, TEXT, Kind, choice, number, opened
+from fowtio.study.schemas.schema import Contents, TableSchema, Value
 from model.environment.current import Current
 from model.environment.sea import KINDS, SeaState, regular_wave
 from model.turbine.aero.aerodynamics import Parked
@@ -286,7 +286,7 @@ SHUTDOWN_COLUMNS = (
         "Delay", "delay", number("s", minimum=0), "from the start of the gust to the shutdown", 0.0
     ),
 )
-LOAD_CASES = FormTable("NStates", "cases", "LOAD CASES", (*_COLUMNS, *_LOAD_CASE))
+LOAD_CASES = TableSchema("NStates", "cases", "LOAD CASES", (*_COLUMNS, *_LOAD_CASE))
 DESIGN_LOAD_CASES = replace(
     LOAD_CASES,
     columns=(

@@ -14,8 +14,9 @@ from fowtio.errors import FowtioError
 from fowtio.formats.text import find_file, is_number
 from fowtio.formats.text import number as read_number
 from fowtio.study.cost import CostFile, read_cost
-from fowtio.study.forms.form import Contents, Form, FormTable, Value, entries, entry, read_form
-from fowtio.study.forms.kinds import (
+from fowtio.study.hull.file import hull_dimensions
+from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, parse_load_cases
+from fowtio.study.schemas.kinds import (
     FILE,
     FLAG,
     LENGTH,
@@ -27,8 +28,15 @@ from fowtio.study.forms.kinds import (
     number,
     numbers,
 )
-from fowtio.study.hull.file import hull_dimensions
-from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, parse_load_cases
+from fowtio.study.schemas.schema import (
+    Contents,
+    Schema,
+    TableSchema,
+    Value,
+    entries,
+    entry,
+    read_by_schema,
+)
 from fowtio.study.site import Site, load_site
 from fowtio.study.study_file import SETTINGS, Options
 from model.conventions import HOURS_PER_YEAR
@@ -295,25 +303,27 @@ _VARIABLES = (
 )
 _LIMITS = Value("Limit", "limit", _LIMIT, "limit, also by the reference or the optimum of a stage")
 _DESIGN = tuple(Value(d, d, _PLAIN, "-: as the stage's space has it", np.nan) for d in DIMENSIONS)
-OPTIMISATION_FILE = Form(
+OPTIMISATION_FILE = Schema(
     what="optimisation file",
     title="FOWTIO OPTIMISATION FILE",
     suffix=".opt",
     sections={
         "SYSTEM": entries(OptimisationStudy) + _FURTHER + NOISE_BAND,
         "LOAD CASES": (DESIGN_LOAD_CASES,),
-        "FREQUENCIES": (FormTable("NFrequencies", "bands", "FREQUENCIES", entries(FrequencyBand)),),
+        "FREQUENCIES": (
+            TableSchema("NFrequencies", "bands", "FREQUENCIES", entries(FrequencyBand)),
+        ),
         "DESIGN VARIABLES": (
-            FormTable("NVariables", "spaces", "DESIGN VARIABLES", _VARIABLES, minimum=1),
+            TableSchema("NVariables", "spaces", "DESIGN VARIABLES", _VARIABLES, minimum=1),
         ),
         "CONSTRAINTS": (
-            FormTable(
+            TableSchema(
                 "NConstraints", "constraints", "CONSTRAINTS", (*entries(ConstraintEntry), _LIMITS)
             ),
         ),
-        "STAGES": (FormTable("NStages", "stages", "STAGES", entries(Stage), minimum=1),),
+        "STAGES": (TableSchema("NStages", "stages", "STAGES", entries(Stage), minimum=1),),
         "PUBLISHED": (
-            FormTable(
+            TableSchema(
                 "NPublished",
                 "published",
                 "PUBLISHED DESIGNS",
@@ -349,7 +359,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     --------
     >>> fowtio.load_optimisation("tuscany").title
     """
-    contents = read_form(OPTIMISATION_FILE, name)
+    contents = read_by_schema(OPTIMISATION_FILE, name)
     cases = _load_cases(contents)
     probabilities = {r["name"]: r["share"] for r in contents["cases"] if r["share"] is not None}
     if contents.sound("site") and contents["site"] is not None:

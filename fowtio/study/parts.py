@@ -9,8 +9,8 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.study.forms.form import Contents, FormTable, Value, entries, entry, label
-from fowtio.study.forms.kinds import FILE, FLAG, LENGTH, TEXT, Kind, choice, number, numbers
+from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, TEXT, Kind, choice, number, numbers
+from fowtio.study.schemas.schema import Contents, TableSchema, Value, entries, entry, label
 from model.conventions import PLATFORM_DOFS
 from model.hydro.strip.members import FaceDrag, Joint, Members, StripMember
 from model.turbine.control.schedule import TORQUE_LAWS, RotorSchedule
@@ -126,7 +126,7 @@ class Coefficient:
         return units.get(self.kind, "--")[self.targets[0] in PLATFORM_DOFS[3:]]
 
 
-COEFFICIENTS = FormTable("NCoef", "coefficients", "COEFFICIENTS", entries(Coefficient))
+COEFFICIENTS = TableSchema("NCoef", "coefficients", "COEFFICIENTS", entries(Coefficient))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -179,7 +179,7 @@ class Parts:
     @property
     def names(self) -> list[str]:
         """Names in the study file of the given values that change the model."""
-        items: list[Value | FormTable] = [*entries(Parts), MEMBERS]
+        items: list[Value | TableSchema] = [*entries(Parts), MEMBERS]
         if any(c.value is not None for c in self.coefficients):
             items.append(COEFFICIENTS)
         values = {label(i): getattr(self, i.key) for i in items if i.key != "tower_tube"}
@@ -191,7 +191,7 @@ class Parts:
         return self.controller is not None or self.generic_controller
 
 
-MEMBERS = FormTable(
+MEMBERS = TableSchema(
     "NMembers",
     "members",
     "DRAG MEMBERS",

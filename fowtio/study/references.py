@@ -11,9 +11,9 @@ import numpy as np
 
 from fowtio.formats.series.channels import WAVE, ChannelName
 from fowtio.formats.series.record import MEAN_REMOVED, MIN_SAMPLES, ZEROED, RecordSetup, read_record
-from fowtio.study.forms.form import Contents, FormTable, Value, defaults_of, entries, entry
-from fowtio.study.forms.kinds import FILE, FILES, TEXT, Kind, choice, number, numbers
 from fowtio.study.load_cases import FROM_REFERENCE
+from fowtio.study.schemas.kinds import FILE, FILES, TEXT, Kind, choice, number, numbers
+from fowtio.study.schemas.schema import Contents, TableSchema, Value, defaults_of, entries, entry
 from model.timeseries.measurement import wave_spectrum
 
 VALIDATION, CALIBRATION = "validation", "calibration"
@@ -197,10 +197,12 @@ _CHANNELS = (
 )
 _CASE = Value("Case", "case", TEXT, "load case, or a pattern with *")
 REFERENCE_TABLES = (
-    FormTable("NRef", "references", "REFERENCES", (_NAME, _FILES, *_OTHERS, *_RECORDING, *_PROBE)),
-    FormTable("NTol", "tolerances", "TOLERANCES", (_CASE, *entries(Tolerance))),
-    FormTable("NDecay", "decays", "DECAY TESTS", entries(DecayReference) + _RECORDING),
-    FormTable("NChan", "channels", "CHANNELS", _CHANNELS),
+    TableSchema(
+        "NRef", "references", "REFERENCES", (_NAME, _FILES, *_OTHERS, *_RECORDING, *_PROBE)
+    ),
+    TableSchema("NTol", "tolerances", "TOLERANCES", (_CASE, *entries(Tolerance))),
+    TableSchema("NDecay", "decays", "DECAY TESTS", entries(DecayReference) + _RECORDING),
+    TableSchema("NChan", "channels", "CHANNELS", _CHANNELS),
 )
 
 

@@ -8,10 +8,18 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from fowtio.atomic import write_file
-from fowtio.study.forms.form import Contents, Form, FormTable, Value, entries, entry, read_form
-from fowtio.study.forms.kinds import LENGTH, TEXT, choice, number
-from fowtio.study.forms.writing import form_text
 from fowtio.study.load_cases import MAX_TIDE, TURBULENCE_CLASSES, turbulence_kind
+from fowtio.study.schemas.kinds import LENGTH, TEXT, choice, number
+from fowtio.study.schemas.schema import (
+    Contents,
+    Schema,
+    TableSchema,
+    Value,
+    entries,
+    entry,
+    read_by_schema,
+)
+from fowtio.study.schemas.writing import text_by_schema
 from model.describe import brief_repr
 from model.environment.metocean.contours import wind_factor
 from model.environment.metocean.joint_distribution import (
@@ -132,7 +140,7 @@ _DIRECTIONS = (
     ),
     Value("Share", "share", number(above=0), "fraction of the time"),
 )
-SITE_FILE = Form(
+SITE_FILE = Schema(
     what="site file",
     title="FOWTIO SITE FILE",
     suffix=".site",
@@ -140,9 +148,9 @@ SITE_FILE = Form(
     sections={
         "SITE": (*entries(Site), _DEPENDENCE),
         "JOINT DISTRIBUTION": (
-            FormTable("NPar", "parameters", "JOINT DISTRIBUTION", _PARAMETERS, minimum=1),
+            TableSchema("NPar", "parameters", "JOINT DISTRIBUTION", _PARAMETERS, minimum=1),
         ),
-        "DIRECTIONS": (FormTable("NDir", "directions", "DIRECTIONS", _DIRECTIONS),),
+        "DIRECTIONS": (TableSchema("NDir", "directions", "DIRECTIONS", _DIRECTIONS),),
     },
 )
 
@@ -171,7 +179,7 @@ def load_site(name: str | Path) -> Site:
     --------
     >>> fowtio.load_site("sardinia").depth
     """
-    contents = read_form(SITE_FILE, name)
+    contents = read_by_schema(SITE_FILE, name)
     if contents.sound("cut_in", "cut_out") and contents["cut_in"] >= contents["cut_out"]:
         text = f"CutIn {contents['cut_in']:g} is not below CutOut {contents['cut_out']:g}"
         contents.problem("cut_in", text)
@@ -236,7 +244,7 @@ def site_text(site: Site) -> str:
     directions = [dict(zip(columns, row, strict=True)) for row in site.directions]
     tables = {"parameters": rows, "directions": directions}
     dependence = "unknown" if site.model.unknown_dependence else "given"
-    return form_text(SITE_FILE, site.title, vars(site) | tables | {"dependence": dependence})
+    return text_by_schema(SITE_FILE, site.title, vars(site) | tables | {"dependence": dependence})
 
 
 def _model(contents: Contents) -> JointDistribution | None:

@@ -22,29 +22,6 @@ from fowtio.formats.series.channels import ChannelName
 from fowtio.formats.text import find_paths
 from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.study.farm import FARM, FarmLayout, deck_layout, read_layout
-from fowtio.study.forms.form import (
-    Contents,
-    Form,
-    FormTable,
-    Value,
-    defaults_of,
-    entries,
-    entry,
-    read_form,
-)
-from fowtio.study.forms.kinds import (
-    FILE,
-    FILES,
-    FLAG,
-    LENGTH,
-    TEXT,
-    Kind,
-    choice,
-    nearest,
-    number,
-    numbers,
-    opened,
-)
 from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, parse_load_cases, read_columns
 from fowtio.study.obstacles import why_no_operation
 from fowtio.study.parts import (
@@ -66,6 +43,29 @@ from fowtio.study.references import (
     Reference,
     channel_name,
     read_references,
+)
+from fowtio.study.schemas.kinds import (
+    FILE,
+    FILES,
+    FLAG,
+    LENGTH,
+    TEXT,
+    Kind,
+    choice,
+    nearest,
+    number,
+    numbers,
+    opened,
+)
+from fowtio.study.schemas.schema import (
+    Contents,
+    Schema,
+    TableSchema,
+    Value,
+    defaults_of,
+    entries,
+    entry,
+    read_by_schema,
 )
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
@@ -517,8 +517,10 @@ _PERIODS = (
     Value("Mode", "mode", choice(PLATFORM_DOFS + TOWER_MODES), "degree of freedom"),
     Value("Period", "period", number("s", above=0), "natural period"),
 )
-_LINEARISATIONS = FormTable("NLin", "linearisations", "LINEARISATIONS", entries(LinearisationEntry))
-STUDY_FILE = Form(
+_LINEARISATIONS = TableSchema(
+    "NLin", "linearisations", "LINEARISATIONS", entries(LinearisationEntry)
+)
+STUDY_FILE = Schema(
     what="study file",
     title="FOWTIO STUDY FILE",
     suffix=".fowt",
@@ -535,7 +537,7 @@ STUDY_FILE = Form(
         "FARM": FARM,
         "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
         "PUBLISHED NATURAL PERIODS": (
-            FormTable("NPub", "published", "PUBLISHED PERIODS", _PERIODS),
+            TableSchema("NPub", "published", "PUBLISHED PERIODS", _PERIODS),
         ),
         "REFERENCES": REFERENCE_TABLES,
         "DESIGN LIMITS": entries(DesignLimits),
@@ -574,7 +576,7 @@ def load(path: str | Path) -> Study:
     if path.suffix.lower() == FARM_SUFFIX:
         layout = deck_layout(path)
         return Study(path=path, title=path.stem, deck=layout.floaters[0].deck, farm=layout)
-    contents = read_form(STUDY_FILE, path)
+    contents = read_by_schema(STUDY_FILE, path)
     farm = read_layout(contents)
     linearisations = _linearisations(contents)
     channels = contents.rows("channels", channel_name)

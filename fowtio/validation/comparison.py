@@ -13,7 +13,7 @@ from scipy.stats import kurtosis
 
 from fowtio.alerts import PASS, WARNING, Alert, concerning, has_errors
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.load_case_points import OperatingPoints, as_assembly
+from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import FormatError, ModelError
@@ -25,7 +25,7 @@ from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import Progress, entry_point, log
-from fowtio.results.checks import assembly_alerts, loads_alerts
+from fowtio.results.checks import loads_alerts, operating_point_alerts
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import mean_error
 from fowtio.validation.evaluation import (
@@ -36,7 +36,7 @@ from fowtio.validation.evaluation import (
     with_checks,
 )
 from fowtio.validation.explanation import differences
-from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
+from fowtio.validation.reference.counting import SampleStatistics, of_all, sample_statistics
 from fowtio.validation.reference.records import LIMIT, Records, reference_records
 from fowtio.validation.reference.rotor_wind import recorded_winds
 from fowtio.validation.reference.solver_raos import is_solver_file, solver_columns
@@ -136,15 +136,19 @@ def validate(
     >>> study = fowtio.load("my_study/oc4.fowt")
     >>> fowtio.validate(fowtio.build(study), study.references[0], quadratic_drag=False).verdict
     """
-    assembly = as_assembly(model)
-    with_errors = replace(assembly, settings=replace(assembly.settings, standard_errors=True))
-    (prediction,) = solve_cases(with_errors, [assembly.named_case(reference.case)])
+    operating_points = as_operating_points(model)
+    with_errors = replace(
+        operating_points, settings=replace(operating_points.settings, standard_errors=True)
+    )
+    (prediction,) = solve_cases(with_errors, [operating_points.named_case(reference.case)])
     log.info(f"reading the reference of {reference.case}")
     given = reference.files if series is None else series
     sources = [given] if isinstance(given, SeriesSource) else list(given)
     validation: Validation
     if len(sources) == 1 and is_solver_file(sources[0]):
-        raos = solver_columns(Path(str(sources[0])), assembly.model, prediction.case.sea.heading)
+        raos = solver_columns(
+            Path(str(sources[0])), operating_points.model, prediction.case.sea.heading
+        )
         validation = compare_table(prediction, reference, raos)
     elif (
         not sources
@@ -159,14 +163,14 @@ def validate(
         raise ModelError(
             f"{reference.case}: give each table of spectra or RAOs its own row in REFERENCES"
         )
-    alerts = concerning(loads_alerts(assembly.model, [prediction]), [reference.case])
+    alerts = concerning(loads_alerts(operating_points.model, [prediction]), [reference.case])
     if has_errors(alerts):
         reason = "the prediction has an error alert"
         validation = replace(
             validation, channels=tuple(unable_to_pass(c, reason) for c in validation.channels)
         )
     validation = _reconciled(validation)
-    of_model = concerning(assembly_alerts(assembly), [reference.case])
+    of_model = concerning(operating_point_alerts(operating_points), [reference.case])
     validation = replace(
         validation, differences=differences(validation, prediction, [*of_model, *alerts])
     )
@@ -511,7 +515,7 @@ def _evaluated(
 
 def _counted(records: Records) -> list[SampleStatistics]:
     """Statistics of each record."""
-    return [counted(c, records.step, records.names) for c in records.cut_channels]
+    return [sample_statistics(c, records.step, records.names) for c in records.cut_channels]
 
 
 def _prediction_errors(prediction: LoadCaseResult, records: Records) -> list[ChannelErrors]:

@@ -55,7 +55,7 @@ def channel_errors(
     with np.errstate(divide="ignore", invalid="ignore"):  # a constant channel has σ = 0
         mean_errors = mean_error(model.mean - datum, reference.mean - datum, reference.std)
         std_errors = model.std / reference.std - 1
-        del_errors = model.equivalent / reference.equivalent - 1
+        del_errors = model.equivalent_range / reference.equivalent_range - 1
     return [
         ChannelErrors(
             mean=float(model.mean[k] - zero),
@@ -64,8 +64,8 @@ def channel_errors(
             std=float(model.std[k]),
             std_reference=float(reference.std[k]),
             std_error=float(std_errors[k]),
-            equivalent=float(model.equivalent[k]),
-            equivalent_reference=float(reference.equivalent[k]),
+            equivalent=float(model.equivalent_range[k]),
+            equivalent_reference=float(reference.equivalent_range[k]),
             equivalent_error=float(del_errors[k]),
             maximum=float(model.maximum[k] - zero),
             maximum_reference=float(reference.maximum[k] - zero),
@@ -116,7 +116,7 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
     cycles_per_step = np.sqrt(np.sqrt(ratio(m4, m0))) * records.step
     return {
         "interval": interval(resolved, "std"),
-        "equivalent_interval": interval(del_spectra, "equivalent"),
+        "equivalent_interval": interval(del_spectra, "equivalent_range"),
         "mean_interval": np.hypot(mean_interval, model_intervals["mean"]) / mean_scale,
         "record_bias": np.sqrt(ratio(predicted.sum(axis=0), resolved.sum(axis=0))).clip(1) - 1,
         "step_bias": 1 / np.sinc(cycles_per_step.clip(0, 0.5)) - 1,

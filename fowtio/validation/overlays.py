@@ -152,7 +152,7 @@ def _regular_panel(regular: Sequence[RegularValidation], name: str, program: str
 
 def wind_speeds(study: StudyValidation) -> dict[Validation, float]:
     """Return the mean wind speed [m/s] of each comparison in wind; nothing if they are few."""
-    speeds = {c: study.assembly.named_case(c.case).wind_speed for c in study.comparisons}
+    speeds = {c: study.operating_points.named_case(c.case).wind_speed for c in study.comparisons}
     in_wind = {c: speeds[c] for c in sorted(speeds, key=speeds.__getitem__) if speeds[c]}
     return in_wind if len(set(in_wind.values())) >= _FEWEST_WIND_SPEEDS else {}
 

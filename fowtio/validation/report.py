@@ -11,7 +11,7 @@ import numpy as np
 import pandas as pd
 
 from fowtio import __version__
-from fowtio.alerts import FAIL, INCONCLUSIVE, counted, first_few, notes_of
+from fowtio.alerts import FAIL, INCONCLUSIVE, first_few, notes_of, with_count
 from fowtio.atomic import slug
 from fowtio.formats.csv_file import write_csv
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Rows, Section, Sheet
@@ -19,7 +19,7 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.provenance import input_table
 from fowtio.report.table import Table, columns
 from fowtio.report.workbook import Numbers
-from fowtio.results.checks import assembly_alerts
+from fowtio.results.checks import operating_point_alerts
 from fowtio.results.inputs import input_files, repeat_command
 from fowtio.results.report.check_and_modes import model_contents
 from fowtio.results.tables import assumptions, conditions_label
@@ -71,7 +71,7 @@ _SIGNATURES = Table(
 
 def validation_document(study: StudyValidation, *, strict: bool = False) -> Document:
     """Return the report of a validation. With `strict`, an inconclusive one gives exit status 3."""
-    source, inputs = study.assembly.model.source, _inputs(study)
+    source, inputs = study.operating_points.model.source, _inputs(study)
     assert source is not None  # references belong to a study file
     fitted = study.cases(CALIBRATION)
     cases = study.cases() + fitted
@@ -92,7 +92,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             ],
             one_page=True,
             inputs=inputs,
-            command=repeat_command(study.assembly, "validate", "validation"),
+            command=repeat_command(study.operating_points, "validate", "validation"),
         ),
         alerts=study.alerts,
         summary=[
@@ -133,12 +133,12 @@ def _title(validation: StudyValidation, study: Study) -> str:
 
 def _lead(study: StudyValidation) -> str:
     counts = {use: len(study.cases(use)) for use in (VALIDATION, CALIBRATION)}
-    cases = " and ".join(counted(n, f"{use} case") for use, n in counts.items() if n)
+    cases = " and ".join(with_count(n, f"{use} case") for use, n in counts.items() if n)
     records = sum(len(comparison.files) for comparison in study.comparisons) + len(study.decays)
     sentences = [
         f"This report compares the frequency-domain model of fowtio {__version__} with"
         f" {reference_program(study) or 'reference data'} in {cases}, from"
-        f" {counted(records, 'record')}."
+        f" {with_count(records, 'record')}."
     ]
     if others := study.cases_without_reference:
         sentences.append(f"The verdict does not cover {first_few(others)}.")
@@ -191,16 +191,16 @@ def _largest_errors(cases: Sequence[Case]) -> dict[str, tuple[str, Check]]:
 
 def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
     comparisons, decays = _validation_first(study), study.decays
-    options = study.assembly.model.options
+    options = study.operating_points.model.options
     settings = (
         f"The model uses DragModel {options.drag_model}, LowFreqExctn"
         f" {options.low_frequency_excitation}, WindSpectrum {options.wind_spectrum} and"
         f" WindAveraging {options.wind_averaging}."
     )
     model: list[Block] = [
-        replace(model_contents(study.assembly), title="Contents of the model"),
-        Bullets("Assumptions", assumptions(study.assembly)),
-        Bullets("Notes on the input", notes_of(assembly_alerts(study.assembly))),
+        replace(model_contents(study.operating_points), title="Contents of the model"),
+        Bullets("Assumptions", assumptions(study.operating_points)),
+        Bullets("Notes on the input", notes_of(operating_point_alerts(study.operating_points))),
     ]
     portrait = _portrait(study)
     raos: list[Block] = []
@@ -246,7 +246,7 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
 
 
 def _conditions(study: StudyValidation, comparison: Validation) -> str:
-    case, model = study.assembly.named_case(comparison.case), study.assembly.model
+    case, model = study.operating_points.named_case(comparison.case), study.operating_points.model
     text = conditions_label(case)
     if case.wind_speed:
         text += f", shear exponent {model.shear if case.shear is None else case.shear:g}"
@@ -293,7 +293,10 @@ def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path
 
 def _inputs(study: StudyValidation) -> list[Path]:
     """Input files of the study, with all time series."""
-    return [*input_files(study.assembly.model), *(Path(d.file).absolute() for d in study.decays)]
+    return [
+        *input_files(study.operating_points.model),
+        *(Path(d.file).absolute() for d in study.decays),
+    ]
 
 
 def _write_csv(numbers: Numbers, path: Path) -> None:

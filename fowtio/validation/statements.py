@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from textwrap import shorten
 
-from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, VERDICTS, Verdict, counted, first_few
+from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, VERDICTS, Verdict, first_few, with_count
 from fowtio.report.quantities import SECONDARY
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
 from fowtio.validation.criteria import (
@@ -133,14 +133,14 @@ def brief_verdict(study: StudyValidation) -> Verdict:
     if not cases:
         parts = [headline(cases).reason]
     if count[INCONCLUSIVE]:
-        parts.append(f"The records leave {counted(count[INCONCLUSIVE], 'check')} undecided.")
+        parts.append(f"The records leave {with_count(count[INCONCLUSIVE], 'check')} undecided.")
     if failed := Counter(check.channel for check in checks if check.verdict == FAIL):
         channels = first_few(name for name, _ in failed.most_common())
-        parts.append(f"The comparison fails in {counted(count[FAIL], 'check')}, of {channels}.")
+        parts.append(f"The comparison fails in {with_count(count[FAIL], 'check')}, of {channels}.")
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors in {first_few(wrong)}.")
     if left_out := sum(len(records.files) for records in study.not_compared):
-        parts.append(f"{counted(left_out, 'record')} could not be compared.")
+        parts.append(f"{with_count(left_out, 'record')} could not be compared.")
     parts += _largest_errors(cases)
     title = f"Validation: {study.verdict}"
     return Verdict(result=COLOURS[study.verdict], title=title, reason=" ".join(parts))
@@ -172,7 +172,7 @@ def limits(study: StudyValidation) -> list[str]:
             f"Agreement with the calibration cases is no validation: {'; '.join(fitted)}."
         )
     if others := study.cases_without_reference:
-        count, listed = counted(len(others), "load case"), shorten(", ".join(others), 200)
+        count, listed = with_count(len(others), "load case"), shorten(", ".join(others), 200)
         statements.append(f"No reference exists for {count} of the study: {listed}.")
     titles: dict[str, list[str]] = {}
     for comparison in study.comparisons:

@@ -23,7 +23,7 @@ from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.errors import CaseError, FormatError, FowtioError, Problem
 from fowtio.parallel import workers
 from fowtio.progress import Progress, entry_point
-from fowtio.results.checks import assembly_alerts
+from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.model import build
 from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Reference
 from fowtio.study.study_file import Study, load
@@ -55,7 +55,7 @@ class StudyValidation:
         The load cases with the origins of their conditions, if they were taken from the records.
     """
 
-    assembly: OperatingPoints
+    operating_points: OperatingPoints
     comparisons: tuple[Validation, ...]
     decays: tuple[DecayComparison, ...] = ()
     not_compared: tuple[NotCompared, ...] = ()
@@ -86,7 +86,7 @@ class StudyValidation:
         if self.inferred:
             return []
         compared = {comparison.case for comparison in self.comparisons}
-        return [case.name for case in self.assembly.cases if case.name not in compared]
+        return [case.name for case in self.operating_points.cases if case.name not in compared]
 
     @property
     def verdict(self) -> str:
@@ -102,7 +102,9 @@ class StudyValidation:
     @property
     def alerts(self) -> tuple[Alert, ...]:
         """Warnings about the model in the compared load cases."""
-        alerts = concerning(assembly_alerts(self.assembly), (c.case for c in self.comparisons))
+        alerts = concerning(
+            operating_point_alerts(self.operating_points), (c.case for c in self.comparisons)
+        )
         left_out = (
             Alert(severity=WARNING, code="not_compared", message=f"Not compared: {records}")
             for records in self.not_compared
@@ -196,27 +198,29 @@ def validate_study(study: Study, *, quadratic_drag: bool = True, jobs: int = 1) 
             " records after it"
         )
         raise CaseError([Problem(text, study.path)])
-    assembly, errors = _assembled(study)
-    require_plausible(alert for alert in assembly_alerts(assembly) if not alert.states)
+    operating_points, errors = _assembled(study)
+    require_plausible(
+        alert for alert in operating_point_alerts(operating_points) if not alert.states
+    )
     outcomes: list[Outcome] = [
         NotCompared(r.files, errors[r.case]) for r in rows if r.case in errors
     ]
-    pieces: list[tuple[OperatingPoints, Reference | DecayReference]] = [
-        (assembly.with_cases([assembly.named_case(row.case)]), row)
+    tasks: list[tuple[OperatingPoints, Reference | DecayReference]] = [
+        (operating_points.with_cases([operating_points.named_case(row.case)]), row)
         for row in rows
         if row.case not in errors
     ]
-    pieces += [(assembly, decay) for decay in decays]
-    sizes = [len(row.files) for _, row in pieces]
-    with workers(min(jobs, max(len(pieces), 1))) as run:
+    tasks += [(operating_points, decay) for decay in decays]
+    sizes = [len(row.files) for _, row in tasks]
+    with workers(min(jobs, max(len(tasks), 1))) as run:
         compare = partial(_compare_row, quadratic_drag=quadratic_drag)
-        for of_row in run(compare, pieces, message="%d of %d records compared", sizes=sizes):
+        for of_row in run(compare, tasks, message="%d of %d records compared", sizes=sizes):
             outcomes += of_row
     not_compared = tuple(outcome for outcome in outcomes if isinstance(outcome, NotCompared))
     if len(not_compared) == len(outcomes):
         raise not_compared[0].error
     return StudyValidation(
-        assembly=assembly,
+        operating_points=operating_points,
         comparisons=tuple(outcome for outcome in outcomes if isinstance(outcome, Validation)),
         decays=tuple(outcome for outcome in outcomes if isinstance(outcome, DecayComparison)),
         not_compared=not_compared,
@@ -227,32 +231,32 @@ def _assembled(study: Study) -> tuple[OperatingPoints, dict[str, FowtioError]]:
     """Return the load cases that have an operating point, and the errors of the others by name."""
     model = build(study)
     assert model.source is not None
-    assembly, errors = assemble_model(model, (), study.settings), {}
+    operating_points, errors = assemble_model(model, (), study.settings), {}
     for case in model.source.load_cases:
         try:
-            assembly = assembly.with_cases([*assembly.cases, case])
+            operating_points = operating_points.with_cases([*operating_points.cases, case])
         except FowtioError as error:
             errors[case.name] = error
-    return assembly, errors
+    return operating_points, errors
 
 
 def _compare_row(
-    piece: tuple[OperatingPoints, Reference | DecayReference], quadratic_drag: bool
+    task: tuple[OperatingPoints, Reference | DecayReference], quadratic_drag: bool
 ) -> list[Outcome]:
     """Compare a row of the study, without those seeds that cannot be read or replayed."""
-    assembly, row = piece
+    operating_points, row = task
     try:
         if isinstance(row, DecayReference):
-            return [compare_decay(assembly, row)]
-        check_recorded_sea(assembly.model, assembly.named_case(row.case), row)
-        require_plausible(assembly_alerts(assembly))
-        return [validate(assembly, row, quadratic_drag=quadratic_drag)]
+            return [compare_decay(operating_points, row)]
+        check_recorded_sea(operating_points.model, operating_points.named_case(row.case), row)
+        require_plausible(operating_point_alerts(operating_points))
+        return [validate(operating_points, row, quadratic_drag=quadratic_drag)]
     except FowtioError as error:
         seed = _faulty_seed(error, row.files)
         if seed is None or isinstance(row, DecayReference) or len(row.files) == 1:
             return [NotCompared(row.files, error)]
         files, fields = (paths[:seed] + paths[seed + 1 :] for paths in (row.files, row.wind_fields))
-        others = assembly, replace(row, files=files, wind_fields=fields)
+        others = operating_points, replace(row, files=files, wind_fields=fields)
         return [NotCompared((row.files[seed],), error), *_compare_row(others, quadratic_drag)]
 
 

@@ -117,8 +117,11 @@ def _errors(
         (name,) * 2, (unit,) * 2, np.zeros(2), moments, result.settings.duration
     )
     figures = {"mean": NAN, "mean_reference": NAN, "mean_error": NAN}
-    for key in ("std",) if name in table.raos else ("std", "equivalent"):
-        model, given = map(float, getattr(statistics, key))
+    compared = {"std": statistics.std}
+    if name not in table.raos:
+        compared["equivalent"] = statistics.equivalent_range
+    for key, values in compared.items():
+        model, given = map(float, values)
         error = model / given - 1 if given else np.inf
         figures |= {key: model, f"{key}_reference": given, f"{key}_error": error}
     return ChannelErrors(**figures)

@@ -96,7 +96,7 @@ class Settings:
             raise ValueError("invalid settings: " + "; ".join(problems))
 
     @property
-    def counted(self) -> bool:
+    def rainflow(self) -> bool:
         """Whether DELs are rainflow counts."""
         return self.del_method == "rainflow"
 

@@ -31,7 +31,7 @@ _RIGID, _ROTATIONS, _ELASTIC = slice(6), slice(3, 6), slice(6, None)  # among th
 _UP = np.array([0.0, 0.0, 1.0])
 
 
-def turning_stiffness(displacement: NDArray, force: NDArray) -> NDArray:
+def geometric_stiffness(displacement: NDArray, force: NDArray) -> NDArray:
     """Return the geometric stiffness (dofs, dofs) of forces that keep their direction.
 
     Mode j moves the point of a force F by u_j, which adds the moment u_j × F. The stiffness is
@@ -150,7 +150,7 @@ class HullLoads(Force):
             forces.append(buoyancy * _UP[None])
 
         displacement, force = np.concatenate(displacements), np.concatenate(forces)
-        return np.tensordot(force, displacement), turning_stiffness(displacement, force)
+        return np.tensordot(force, displacement), geometric_stiffness(displacement, force)
 
     def _hydrostatics(self) -> tuple[NDArray, NDArray]:
         """Return force (dofs,) and stiffness (dofs, dofs) of the pressure in still water."""
@@ -200,7 +200,7 @@ class HullLoads(Force):
 
         jacobian = motion.reshape(6 * count, -1)
         stiffness = jacobian.T @ state.stiffness @ jacobian * self.beyond_rigid
-        stiffness += turning_stiffness(motion[:, :3], line_force)
+        stiffness += geometric_stiffness(motion[:, :3], line_force)
 
         # The modes rotate with the hull, in whose axes a force is F - θ × F.
         in_hull_axes = line_force - np.cross(position[_ROTATIONS], line_force)

@@ -390,7 +390,7 @@ def channel_nonlinearity(outputs: LinearOutputs, response: Response) -> np.ndarr
     return powers
 
 
-def channel_rows(
+def channel_output_matrix(
     outputs: LinearOutputs, response: Response, at: np.ndarray | slice = slice(None)
 ) -> np.ndarray:
     """Return the output matrix (..., frequencies, channels, dofs): the channels per unit motion.
@@ -437,7 +437,7 @@ def _dynamic_parts(
 
 
 class DynamicChannels:
-    """The channels that are not polynomials in the frequency, and so need their `channel_rows`.
+    """The channels that are not polynomials in the frequency, and so need an output matrix.
 
     These are all channels if the turbine has a lag, and otherwise those to which a force adds a
     function of frequency. The others are computed much faster from their real coefficients.
@@ -449,10 +449,10 @@ class DynamicChannels:
         self.all = outputs.lag is not None
         self.index = [k for k in range(len(outputs.names)) if self.all or k in of_forces]
         selected = outputs.select([outputs.names[k] for k in self.index])
-        self._output_matrix = np.ascontiguousarray(channel_rows(selected, response))
+        self._output_matrix = np.ascontiguousarray(channel_output_matrix(selected, response))
         self._response = response
 
-    def by_motion(self) -> np.ndarray:
+    def motion_transfer(self) -> np.ndarray:
         """Return the part (..., channels, inputs, frequencies) of the transfer due to motion."""
         motion = np.moveaxis(self._response.motion, -1, -3).copy()
         return np.moveaxis(self._output_matrix @ motion, -3, -1)
@@ -482,10 +482,10 @@ def _transfer(outputs: LinearOutputs, response: Response, dynamic: DynamicChanne
     motion = response.motion
     omega = response.excitation.omega
     if dynamic.all:
-        transfer = dynamic.by_motion()
+        transfer = dynamic.motion_transfer()
     else:
         transfer = _polynomial_product(about_mean(outputs, response), motion, omega)
-        transfer[..., dynamic.index, :, :] = dynamic.by_motion()
+        transfer[..., dynamic.index, :, :] = dynamic.motion_transfer()
 
     # D consists of the wave loads on lines and members, the wind loads, and the wave elevation.
     for dofs, channels, part, scale in _dynamic_parts(outputs, response, omega):

@@ -17,7 +17,7 @@ from scipy.special import erf, softmax
 
 from model.conventions import even_angles, unit_vector
 from model.frequencies import integration_weights
-from model.loads.channels import LinearOutputs, channel_rows, channel_transfer
+from model.loads.channels import LinearOutputs, channel_output_matrix, channel_transfer
 from model.loads.periodic import MIN_AZIMUTHS, Harmonics
 from model.loads.resultants import COMPONENTS
 from model.loads.statistics import Statistics
@@ -75,7 +75,7 @@ def channel_covariance(outputs: LinearOutputs, response: Response) -> NDArray:
     amplitudes = (transfer * input_std).reshape(len(transfer), -1)
     covariance = amplitudes @ amplitudes.conj().T
     # Slow drift and the remainder of the drag move the floater independently of these inputs.
-    output_matrix = channel_rows(outputs, response)
+    output_matrix = channel_output_matrix(outputs, response)
     weighted = weights[:, None, None] * (output_matrix @ response.incoherent)
     return (covariance + np.tensordot(weighted, output_matrix.conj(), axes=([0, 2], [0, 2]))).real
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import ArrayLike
 
+from model.deprecation import renamed_attribute
 from model.dynamics.motion import as_real
 from model.frequencies import integration_weights
 from model.loads.channels import DynamicChannels, LinearOutputs, about_mean, channel_transfer
@@ -137,7 +138,7 @@ class Damage:
     total : (points,) array
     moments : (cases, points, 4) array
         Spectral moments of the stress, in Hz.
-    equivalent : (points,) array
+    equivalent_range : (points,) array
         DEL of the stress [Pa] at `cycles` cycles in the life.
     power, cycles : float
         Slope and number of cycles of the DEL.
@@ -147,9 +148,11 @@ class Damage:
     by_case: np.ndarray
     total: np.ndarray
     moments: np.ndarray
-    equivalent: np.ndarray
+    equivalent_range: np.ndarray
     power: float
     cycles: float
+
+    equivalent = renamed_attribute("equivalent", "equivalent_range", since="0.6.0")
 
     @property
     def life(self) -> np.ndarray:
@@ -204,7 +207,7 @@ def lifetime_damage(
         by_case=by_case,
         total=by_case.sum(axis=0),
         moments=np.asarray(moments),
-        equivalent=(sums / cycles) ** (1 / power),
+        equivalent_range=(sums / cycles) ** (1 / power),
         power=power,
         cycles=cycles,
     )

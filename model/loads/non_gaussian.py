@@ -25,7 +25,7 @@ from model.dynamics.dofs import reindex, unit_platform_forces
 from model.dynamics.motion import as_real
 from model.frequencies import integration_weights, resampling_weights
 from model.hydro.slow_drift import DriftingSea
-from model.loads.channels import LinearOutputs, about_mean, channel_rows, channel_transfer
+from model.loads.channels import LinearOutputs, about_mean, channel_output_matrix, channel_transfer
 from model.system.response import Response
 from model.turbine.control.cumulants import ThrustCumulants
 
@@ -57,7 +57,7 @@ def channel_shape(
     thrust : ThrustCumulants, optional
         Cumulants from the simulation of an operating rotor.
     modulated : tuple of (..., channels, frequencies) and (speeds, frequencies) array, optional
-        The `channel_spectra`, and `RotatingLoads.by_speed`; only with `thrust`.
+        The `channel_spectra`, and `RotatingLoads.speed_factors`; only with `thrust`.
     """
     excitation = response.excitation
     headings = len(excitation.heading)
@@ -242,7 +242,7 @@ def _channels_per_force(
     flat = motion.reshape(*motion.shape[:-2], -1)
     resampled = direct @ flat + mirrored @ flat.conj()
     motion = resampled.reshape(*flat.shape[:-2], len(uniform), *motion.shape[-2:])
-    return channel_rows(outputs, response, _nearest(omega, uniform)) @ motion
+    return channel_output_matrix(outputs, response, _nearest(omega, uniform)) @ motion
 
 
 def _nearest(omega: np.ndarray, wanted: np.ndarray) -> np.ndarray:

@@ -81,7 +81,7 @@ def directional_dels(
     """Return the DELs (..., directions) at 1 Hz of a vector in the `searched_directions`.
 
     The cross-spectral moments (..., 4, 2, 2) are those of its components, the range factors
-    (..., 4) those of the `counted_directions`.
+    (..., 4) those of the `rainflow_directions`.
     """
     ranges = range_distribution(directional_moments(cross_moments), nonlinearity=nonlinearity)
     factor = directional_factors(searched_directions(), cross_moments, factors)
@@ -93,7 +93,7 @@ def searched_directions() -> np.ndarray:
     return _monomials(_SEARCHED, 1)
 
 
-def counted_directions(cross_moments: np.ndarray) -> np.ndarray:
+def rainflow_directions(cross_moments: np.ndarray) -> np.ndarray:
     """Return the unit vectors (..., 4, 2) in which the cycles of a vector are counted.
 
     They start at the principal axis of m1, which weights frequencies about as damage does.
@@ -112,12 +112,12 @@ def directional_spectra(directions: np.ndarray, spectra: np.ndarray) -> np.ndarr
 def directional_factors(
     rows: np.ndarray, cross_moments: np.ndarray, factors: np.ndarray
 ) -> np.ndarray:
-    """Interpolate range factors (..., 4) from the `counted_directions` to other directions.
+    """Interpolate range factors (..., 4) from the `rainflow_directions` to other directions.
 
     These are the vectors `rows` (directions, 2), of any length. The weights are m1 over the squared
     sine of the angle between both, so a weak direction matters only as far as its load does.
     """
-    counted = counted_directions(cross_moments)
+    counted = rainflow_directions(cross_moments)
     m1 = np.einsum("...ki,...ij,...kj->...k", counted, cross_moments[..., 1, :, :], counted)
     cosine = rows / np.linalg.norm(rows, axis=-1, keepdims=True) @ counted.mT
     weight = np.maximum(m1, 1e-200)[..., None, :] / np.maximum(1 - cosine**2, 1e-12)

@@ -19,8 +19,8 @@ from model.frequencies import band_edges, integration_weights
 from model.loads.channels import (
     ChannelResponse,
     LinearOutputs,
+    channel_output_matrix,
     channel_response,
-    channel_rows,
     response_spectra,
 )
 from model.loads.periodic import Harmonics
@@ -44,14 +44,14 @@ class RotatingLoads:
         None if `spectra` contains them.
     lines : (..., frequencies, channels) array
         The variances of the harmonics as PSDs, which the variation of the rotor speed widens.
-    by_speed : (speeds, frequencies) array or None
+    speed_factors : (speeds, frequencies) array or None
         Factors on the spectra due to wind at equally probable rotor speeds; None at a fixed one.
     """
 
     spectra: NDArray
     periodic: Harmonics | None
     lines: NDArray
-    by_speed: NDArray | None = None
+    speed_factors: NDArray | None = None
 
 
 def rotating_loads(
@@ -87,7 +87,7 @@ def rotating_loads(
         spectra=np.maximum(spectra, 0.0),
         periodic=Harmonics(fundamental=speed, orders=orders, amplitude=amplitude),
         lines=(variance @ (weights / integration_weights(omega))).mT,
-        by_speed=turbine.wind_at_rotor_speeds(omega) if is_modulated else None,
+        speed_factors=turbine.wind_at_rotor_speeds(omega) if is_modulated else None,
     )
 
 
@@ -155,7 +155,9 @@ def _periodic_response(
 
     out = []
     for outputs in groups:
-        values = channel_rows(outputs, response, index) @ motion + outputs.of_turbine(loads)
+        values = channel_output_matrix(outputs, response, index) @ motion + outputs.of_turbine(
+            loads
+        )
         phase = np.angle((values * weights).sum(axis=-3)) * (-1 if backward else 1)
         out.append(np.sqrt((np.abs(values) ** 2 * weights).sum(axis=-3)) * np.exp(1j * phase))
     return out

@@ -13,6 +13,7 @@ from types import SimpleNamespace
 import numpy as np
 from numpy.typing import ArrayLike
 
+from model.deprecation import renamed_attribute
 from model.dynamics.dofs import reindex
 from model.frequencies import integration_weights
 from model.loads.channels import (
@@ -36,7 +37,6 @@ from model.loads.non_gaussian import channel_shape
 from model.loads.periodic import Harmonics, added_extremes
 from model.loads.resultants import (
     COUNTED_DIRECTIONS,
-    counted_directions,
     directional_cumulants,
     directional_factors,
     directional_moments,
@@ -44,6 +44,7 @@ from model.loads.resultants import (
     projection_cross_moments,
     projection_names,
     projection_rows,
+    rainflow_directions,
     resultant_names,
     searched_directions,
     with_projections,
@@ -55,7 +56,7 @@ from model.system.closed_loop import RotorSimulation
 from model.system.response import Response
 from model.turbine.control.response import THRUST
 
-ESTIMATES = ("mean", "std", "equivalent", "maximum", "minimum")
+ESTIMATES = ("mean", "std", "equivalent_range", "maximum", "minimum")
 """The attributes of `Statistics` that have a standard error, in the order of its last axis."""
 STATISTIC_KEYS = {
     "mean": "mean",
@@ -65,7 +66,7 @@ STATISTIC_KEYS = {
     "skewness": "skewness",
     "kurtosis": "kurtosis",
     "zero_crossing_period": "zero_crossing_period",
-    "equivalent": "equivalent_range",
+    "equivalent_range": "equivalent_range",
     "exponent": "wohler_exponent",
 }
 """By attribute of `Statistics`, its name in JSON, pandas, xarray and workbooks."""
@@ -77,7 +78,7 @@ _CHUNK = 40  # load cases times inputs whose spectra are computed together
 _CHANNEL_AXIS = {
     "mean": -1,
     "moments": -2,
-    "equivalent": -1,
+    "equivalent_range": -1,
     "extreme": -1,
     "extreme_below": -1,
     "nonlinearity": -1,
@@ -116,7 +117,7 @@ class Statistics:
     mean : (..., channels) array
     moments : (..., channels, 4) array
         Spectral moments m0, m1, m2 and m4 in Hz, with those of the harmonics.
-    equivalent : (..., channels) array
+    equivalent_range : (..., channels) array
         Damage-equivalent load (DEL), a range at 1 Hz for the Wöhler exponent `exponent`.
     extreme, extreme_below : (..., channels) array
         Expected maximum deviations above and below the mean.
@@ -129,13 +130,13 @@ class Statistics:
         Sampling error of the `ESTIMATES` due to the closed-loop simulation; 0 without one, and
         NaN unless `Settings.standard_errors` asks for it.
     range_factor : (..., channels) array
-        The rainflow DEL over Dirlik's for `moments` and `nonlinearity`; `equivalent` contains it.
+        The rainflow DEL over Dirlik's for `moments` and `nonlinearity`. The DEL contains it.
     periodic_moments, periodic_extremes : (..., channels, 4) and (..., channels, 2) arrays
         What the rotor's azimuth adds to `moments`, and to `extreme` and `extreme_below`.
     cross_moments : mapping of str to (..., 4, 2, 2) array
         Real cross-spectral moments of the two components of each resultant.
     vector_factors : mapping of str to (..., 4) array
-        Range factors of each resultant in its `model.loads.resultants.counted_directions`.
+        Range factors of each resultant in its `model.loads.resultants.rainflow_directions`.
     """
 
     names: tuple[str, ...]
@@ -143,7 +144,7 @@ class Statistics:
     duration: float
     mean: np.ndarray
     moments: np.ndarray
-    equivalent: np.ndarray
+    equivalent_range: np.ndarray
     extreme: np.ndarray
     extreme_below: np.ndarray
     nonlinearity: np.ndarray
@@ -155,6 +156,8 @@ class Statistics:
     periodic_extremes: np.ndarray
     cross_moments: Mapping[str, np.ndarray] = field(default_factory=dict)
     vector_factors: Mapping[str, np.ndarray] = field(default_factory=dict)
+
+    equivalent = renamed_attribute("equivalent", "equivalent_range", since="0.6.0")
 
     def __repr__(self) -> str:
         return f"<Statistics of {', '.join(self.names)}>"
@@ -272,7 +275,7 @@ def statistics(
     *,
     rotor: RotorSimulation | None = None,
     rotating: RotatingLoads | None = None,
-    counted: bool = True,
+    rainflow: bool = True,
     spectra: np.ndarray | None = None,
 ) -> Statistics:
     """Return the statistics of the channels of a response, followed by those of their resultants.
@@ -289,7 +292,7 @@ def statistics(
         Gives the statistics of the rotor channels, the cumulants of thrust and the standard errors.
     rotating : RotatingLoads, optional
         Periodic loads, and the cyclic loads of a single blade.
-    counted : bool
+    rainflow : bool
         Whether DELs are rainflow counts (`model.loads.synthesis`). Otherwise they are Dirlik's,
         which takes harmonics as Gaussian.
     spectra : (..., channels and projections, frequencies) array, optional
@@ -305,8 +308,8 @@ def statistics(
     by_rotation = np.zeros((len(to_extended), len(omega)))
     if rotating is not None:
         by_rotation = to_extended**2 @ rotating.spectra.mT
-    speed_factors = rotating.by_speed if rotating and rotor else None
-    if spectra is None and (counted or speed_factors is not None):
+    speed_factors = rotating.speed_factors if rotating and rotor else None
+    if spectra is None and (rainflow or speed_factors is not None):
         spectra = channel_spectra(extended, response)
     modulated = None if speed_factors is None else (spectra, speed_factors)
     if spectra is None:
@@ -315,7 +318,7 @@ def statistics(
     else:
         spectra = np.maximum(spectra, 0.0) + by_rotation
         moments = stress_moments(spectra, omega)
-    if not counted:
+    if not rainflow:
         spectra = None
 
     # The random part alone, then with the harmonics, the rainflow count and the seabed friction.
@@ -393,7 +396,7 @@ def with_periodic(random: Statistics, periodic: Harmonics | None) -> Statistics:
     return replace(
         random,
         moments=moments,
-        equivalent=damage_equivalent_load(ranges, random.exponent),
+        equivalent_range=damage_equivalent_load(ranges, random.exponent),
         extreme=random.extreme + added[..., 0],
         extreme_below=random.extreme_below + added[..., 1],
         periodic_moments=np.full(moments.shape, periodic.moments),
@@ -403,7 +406,7 @@ def with_periodic(random: Statistics, periodic: Harmonics | None) -> Statistics:
 
 def with_range_factor(dirlik: Statistics, factor: np.ndarray) -> Statistics:
     """Return statistics whose DELs are Dirlik's times a `range_factor` (..., channels)."""
-    return replace(dirlik, equivalent=dirlik.equivalent * factor, range_factor=factor)
+    return replace(dirlik, equivalent_range=dirlik.equivalent_range * factor, range_factor=factor)
 
 
 def _with_kinks(
@@ -433,7 +436,7 @@ def _with_kinks(
             )
     return replace(
         linear,
-        equivalent=linear.equivalent * factor,
+        equivalent_range=linear.equivalent_range * factor,
         range_factor=linear.range_factor * factor,
         extreme=above,
         extreme_below=below,
@@ -468,7 +471,7 @@ def moment_statistics(
         duration=duration,
         mean=mean,
         moments=moments,
-        equivalent=damage_equivalent_load(ranges, wohler_exponents(names)),
+        equivalent_range=damage_equivalent_load(ranges, wohler_exponents(names)),
         extreme=above,
         extreme_below=below,
         nonlinearity=nonlinearity,
@@ -553,14 +556,14 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
     resolved_psd = rotor.linear_spectra[THRUST] * is_resolved
     resolved_std = np.sqrt(resolved_psd @ integration_weights(rotor.omega))
     std_ratio[THRUST] = rotor.signals.std[THRUST] / (resolved_std or np.inf)
-    del_ratio = rotor.signals.equivalent(rotor.damage, rotor.exponent) / reference_del
+    del_ratio = rotor.signals.equivalent_range(rotor.damage, rotor.exponent) / reference_del
     del_ratio[THRUST] = std_ratio[THRUST]
 
     simulated = replace(
         signals,
         mean=np.full(signals.mean.shape, rotor.signals.mean),
         moments=signals.moments * std_ratio[:, None] ** 2,
-        equivalent=signals.equivalent * del_ratio,
+        equivalent_range=signals.equivalent_range * del_ratio,
         extreme=above,
         extreme_below=below,
     )
@@ -612,7 +615,7 @@ def _resultant(
     # Cycles are counted in a few directions only, and the range factor is interpolated.
     factors = np.ones((*cross.shape[:-3], COUNTED_DIRECTIONS))
     if spectra is not None:
-        directions = counted_directions(cross)
+        directions = rainflow_directions(cross)
         factors = range_factor(
             directional_spectra(directions, spectra[..., index, :]),
             omega,
@@ -638,7 +641,7 @@ def _resultant(
             by_direction.periodic_extremes, principal[..., None], -2
         ),
         range_factor=np.take_along_axis(by_direction.range_factor, principal, axis=-1),
-        equivalent=by_direction.equivalent.max(axis=-1, keepdims=True),
+        equivalent_range=by_direction.equivalent_range.max(axis=-1, keepdims=True),
         extreme=np.abs(by_direction.largest).max(axis=-1, keepdims=True) - mean,
         extreme_below=mean,
         nonlinearity=nonlinearity,

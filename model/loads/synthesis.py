@@ -43,7 +43,7 @@ _BLEND = 0.25  # fraction of an octave of rotor speed in which two record length
 _CHUNK = 2**16  # samples that are counted together, in the processor's cache
 
 
-def counted_del(
+def synthesised_del(
     spectra: np.ndarray, omega: np.ndarray, exponent: ArrayLike, periodic: Harmonics | None = None
 ) -> np.ndarray:
     """Return the rainflow DELs (..., channels) at 1 Hz of Gaussian processes plus harmonics.
@@ -115,7 +115,7 @@ def range_factor(
     periodic: Harmonics | None = None,
     nonlinearity: ArrayLike = 1.0,
 ) -> np.ndarray:
-    """Return the ratios (..., channels) of `counted_del` to Dirlik's DEL; 1 for a channel at rest.
+    """Return the ratios (..., channels) of `synthesised_del` to Dirlik's DEL, or 1 at rest.
 
     Dirlik's DEL is that of the moments of spectra and harmonics together. The `nonlinearity` of
     `range_distribution` scales the random part as it scales Dirlik's DEL of that part.
@@ -130,7 +130,7 @@ def range_factor(
     spectra = np.maximum(spectra, 0.0, dtype=float)
     moments = stress_moments(spectra, omega)
     scale = ratio(dirlik(moments, nonlinearity), dirlik(moments, 1.0))
-    counted = counted_del(spectra * scale[..., None] ** 2, omega, exponent, periodic)
+    counted = synthesised_del(spectra * scale[..., None] ** 2, omega, exponent, periodic)
     return ratio(counted, dirlik(moments + (periodic.moments if periodic else 0.0), nonlinearity))
 
 

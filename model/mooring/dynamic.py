@@ -183,7 +183,7 @@ def interpolation_error(
     return (moment_error / np.maximum(moment, 1e-300)).max(axis=(1, 2, 3)) / 4
 
 
-def force_on_platform(lines: PlatformLines, coefficients: Drag) -> np.ndarray:
+def force_on_lines(lines: PlatformLines, coefficients: Drag) -> np.ndarray:
     """Return the forces (cases, dofs, inputs, frequencies) of the platform on the lines."""
     return _end_loads(lines, coefficients)[0]
 

@@ -30,7 +30,7 @@ from model.mooring.dynamic import (
     LineResponse,
     at_frequencies,
     converged_drag,
-    force_on_platform,
+    force_on_lines,
     in_bands,
     in_probes,
     interpolation_error,
@@ -192,7 +192,7 @@ class _LinearLines(LinearisedForce):
         self.bands = np.concatenate([weights, weights * self.omega**2]).T
 
     def terms(self, coefficients: _LineCoefficients) -> LinearTerms:
-        return _terms(force_on_platform(self.lines, coefficients.drag) @ self.interpolation)
+        return _terms(force_on_lines(self.lines, coefficients.drag) @ self.interpolation)
 
     def update(self, motion: Motion, coefficients: _LineCoefficients | None) -> _LineCoefficients:
         self._move_to(motion.mean)

@@ -45,12 +45,12 @@ class AnalysedDesign(Protocol):
         """The section that each mooring line is."""
 
     @property
-    def account(self) -> tuple[CostItem, ...]:
+    def cost_items(self) -> tuple[CostItem, ...]:
         """Cost items of the foundation."""
 
     @property
     def anchor_design_load(self) -> float:
-        """The load for which the anchors of the `account` are sized."""
+        """The load for which the anchors of the `cost_items` are sized."""
 
     def statistics(self, case: str) -> Statistics:
         """Return the statistics of channels and resultants."""
@@ -212,7 +212,7 @@ QUANTITIES = {
         "margin of the tower modes to 1P and blade passing", "-", lambda d, c: d.frequency_margin(c)
     ),
     "cost": _response(
-        "cost of hull, ballast, lines and anchors", "MEUR", lambda d, _: total_cost(d.account)
+        "cost of hull, ballast, lines and anchors", "MEUR", lambda d, _: total_cost(d.cost_items)
     ),
     "surge_peak": _response("surge RAO at its eigenfrequency", "m/m", _peak("surge")),
     "heave_peak": _response("heave RAO at its eigenfrequency", "m/m", _peak("heave")),

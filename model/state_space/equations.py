@@ -19,7 +19,7 @@ from model.dynamics.dofs import platform_matrix, reindex
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.radiation import retardation_transform
 from model.interpolation import interpolate
-from model.loads.channels import LinearOutputs, channel_rows
+from model.loads.channels import LinearOutputs, channel_output_matrix
 from model.system.assemble import System
 from model.system.response import Response
 from model.turbine.control.response import (
@@ -196,7 +196,9 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
     )
 
     # The remainder is whatever the solved equations have beyond these known terms.
-    solved = np.concatenate([-response.dynamic_stiffness, channel_rows(outputs, response)], axis=1)
+    solved = np.concatenate(
+        [-response.dynamic_stiffness, channel_output_matrix(outputs, response)], axis=1
+    )
     remainder = solved - known.motion_loads(omega)
 
     # A real part that is nearly constant over the lowest octave is a stiffness.

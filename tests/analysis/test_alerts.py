@@ -15,7 +15,7 @@ from fowtio.errors import CheckError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.report.html import alerts_html
-from fowtio.results.checks import all_alerts, assembly_alerts
+from fowtio.results.checks import all_alerts, operating_point_alerts
 from fowtio.results.checks.registry import CHECKS, run_checks
 from fowtio.study.building.operating_points import assemble_study
 from model.environment.sea import breaking_height
@@ -71,9 +71,11 @@ def test_a_missing_azimuth(trial):
     row = '11 "linearisation/turbine/U11/m.*.lin" "linearisation/turbine/U11/turbine.fst" auto'
     study = trial(rows=[row], copy=["turbine"], wind=11.0)
     model = assemble_study(fowtio.load(study))
-    assert "azimuths" not in {a.code for a in assembly_alerts(model)}
+    assert "azimuths" not in {a.code for a in operating_point_alerts(model)}
     next(study.parent.glob("linearisation/turbine/U11/m.3.lin")).unlink()
-    assert "azimuths" in {a.code for a in assembly_alerts(assemble_study(fowtio.load(study)))}
+    assert "azimuths" in {
+        a.code for a in operating_point_alerts(assemble_study(fowtio.load(study)))
+    }
 
 
 @pytest.mark.parametrize(
@@ -109,7 +111,7 @@ def test_every_code_is_documented(oc4_folder):
 
 
 def test_the_box_of_the_report_is_escaped(oc4):
-    assert "<script>" not in alerts_html(assembly_alerts(oc4))
+    assert "<script>" not in alerts_html(operating_point_alerts(oc4))
     assert alerts_html(()) == ""
 
 
@@ -152,6 +154,8 @@ def test_moorings_of_another_depth(trial):
         assert count == 1, name
     fst.write_text(text)
     (alert,) = (
-        a for a in assembly_alerts(assemble_study(fowtio.load(study))) if a.code == "mooring_depth"
+        a
+        for a in operating_point_alerts(assemble_study(fowtio.load(study)))
+        if a.code == "mooring_depth"
     )
     assert "200 m of water, the hull in 210 m" in alert.message

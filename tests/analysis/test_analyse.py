@@ -48,7 +48,7 @@ def assert_same(found, expected):
     assert found.names == expected.names
     for key in ESTIMATES:
         value = getattr(expected, key)
-        scale = np.abs(value) + expected.std * (key not in ("std", "equivalent"))
+        scale = np.abs(value) + expected.std * (key not in ("std", "equivalent_range"))
         wrong = ~(np.abs(getattr(found, key) - value) <= 2e-3 * scale)
         assert not wrong.any(), (key, np.array(found.names)[wrong])
 
@@ -193,13 +193,15 @@ def test_results_of_a_model_without_files_are_written(oc4, mixed, tmp_path):
     fowtio.write_results(found, tmp_path, figures=False)
     assert fowtio.read(tmp_path / "results.nc").title == "Model built in Python"
     with pytest.raises(TypeError, match="analyse returns"):
-        fowtio.write_results(mixed.loads, tmp_path)
+        fowtio.write_results(mixed.case_results, tmp_path)
 
 
 def test_solved_batches_are_released(oc4, monkeypatch):
     monkeypatch.setattr("fowtio.analysis.batches.BATCH_FREQUENCIES", 1)
-    assembly = oc4.with_cases([load_case(str(height), height=height) for height in (1.0, 2.0, 3.0)])
-    stream = iter_results(assembly)
+    operating_points = oc4.with_cases(
+        [load_case(str(height), height=height) for height in (1.0, 2.0, 3.0)]
+    )
+    stream = iter_results(operating_points)
     first = weakref.ref(next(stream).response.motion.base)
     next(stream)
     gc.collect()

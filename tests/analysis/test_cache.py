@@ -11,7 +11,7 @@ import pytest
 import fowtio
 from fowtio import cache
 from fowtio.analysis.analyse import analyse
-from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.forces import Force
 from model.loads.periodic import Harmonics
 from model.values import fingerprint
@@ -35,7 +35,7 @@ def test_results_are_the_same_computed_kept_and_stored(oc4_folder, folder):
     case = model.source.load_cases[-1]
 
     def result():
-        (item,) = analyse(model, [case], SETTINGS).loads
+        (item,) = analyse(model, [case], SETTINGS).case_results
         return item.point, fingerprint(item.all_statistics, item.response.motion)
 
     with cache.without_reuse():
@@ -50,7 +50,7 @@ def test_results_are_the_same_computed_kept_and_stored(oc4_folder, folder):
     assert any(file.name.startswith("simulation") for file in written)
     assert written == {file: file.stat().st_mtime_ns for file in folder.iterdir()}
     assert replace(point, notes=()).key is None
-    (longer,) = operating_points(model.with_value("mooring.length", 840.0), [case], SETTINGS)
+    (longer,) = solve_operating_points(model.with_value("mooring.length", 840.0), [case], SETTINGS)
     assert longer.key != point.key
     assert longer.mean_offset["surge"] > point.mean_offset["surge"]
 
@@ -90,28 +90,28 @@ def test_code_of_the_user_has_no_key():
 )
 def test_damaged_file_is_replaced(folder, damage):
     compute = Mock(return_value=VALUE)
-    cache.stored("test", "1", compute)
+    cache.disk_cached("test", "1", compute)
     (file,) = folder.iterdir()
     file.write_bytes(damage(file.read_bytes()))
     for _ in range(2):
         cache.forget()
-        assert fingerprint(cache.stored("test", "1", compute)) == fingerprint(VALUE)
+        assert fingerprint(cache.disk_cached("test", "1", compute)) == fingerprint(VALUE)
     assert compute.call_count == 2
 
 
 def test_folder_that_cannot_be_written_is_not_used(folder):
     folder.parent.write_text("a file in place of the folder")
-    assert cache.stored("test", "1", lambda: VALUE) is VALUE
+    assert cache.disk_cached("test", "1", lambda: VALUE) is VALUE
 
 
 def test_folder_and_memory_are_bounded(folder, monkeypatch):
     monkeypatch.setattr(cache, "MAX_BYTES", 25_000)
     compute = Mock(return_value=np.zeros(1000))
     for key in "12345":
-        cache.stored("test", key, compute)
+        cache.disk_cached("test", key, compute)
     assert len(list(folder.iterdir())) == 2  # of 8000 bytes and their headers
     for key in "1213":
-        cache.kept("few", key, compute, 2)
+        cache.memory_cached("few", key, compute, 2)
     assert compute.call_count == 5 + 3
-    cache.kept("few", "2", compute, 2)
+    cache.memory_cached("few", "2", compute, 2)
     assert compute.call_count == 5 + 4

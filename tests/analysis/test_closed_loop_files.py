@@ -10,13 +10,13 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.load_case_points import as_assembly
+from fowtio.analysis.load_case_points import as_operating_points
 from fowtio.errors import CaseError, FormatError
 from fowtio.export.fmu.check import check_fmu
-from fowtio.formats.deck.account.entries import account
+from fowtio.formats.deck.coverage.entries import input_coverage
 from fowtio.formats.openfast.discon import read_discon
 from fowtio.formats.openfast.linearisation import read_linearisation
-from fowtio.results.checks import assembly_alerts
+from fowtio.results.checks import operating_point_alerts
 from fowtio.results.report.figures import drawings
 from fowtio.results.report.run import write_results
 from fowtio.study.from_files import write_files_study
@@ -66,7 +66,7 @@ def test_files_give_the_responses_of_their_deck(floater):
         found, expected = (result.statistics.select(CHANNELS) for result in (ours, theirs))
         assert found.std == pytest.approx(expected.std, rel=0.1)
         assert found.mean == pytest.approx(expected.mean, rel=0.05)
-    assert not {a.code for a in assembly_alerts(of_files)} & {
+    assert not {a.code for a in operating_point_alerts(of_files)} & {
         "open_loop",
         "linearisation",
         "inflow",
@@ -117,9 +117,11 @@ def test_gradients_load_the_blades_as_the_shear_input_of_openfast_does(spar):
 def test_holding_the_rotor_in_turbulence_is_a_warning(spar):
     study = spar.source.study
     held = fowtio.build(replace(study, parts=replace(study.parts, controller=None)))
-    assert [a.severity for a in assembly_alerts(as_assembly(held)) if a.code == "open_loop"] == [
-        "warning"
-    ]
+    assert [
+        a.severity
+        for a in operating_point_alerts(as_operating_points(held))
+        if a.code == "open_loop"
+    ] == ["warning"]
 
 
 def test_a_locked_generator_is_named():
@@ -144,7 +146,7 @@ def test_a_rotor_table_beside_the_controller_counts_as_used(spar, tmp_path):
         re.sub(r'".*"(?= *! *PerfFileName)', '"../absent/table.txt"', source.read_text())
     )
     assert read_discon(path).performance_file == tmp_path / "table.txt"
-    assert [e.state for e in account("rosco", path) if e.name == "PerfFileName"] == ["used"]
+    assert [e.state for e in input_coverage("rosco", path) if e.name == "PerfFileName"] == ["used"]
 
 
 def test_init_offers_a_controller_for_a_free_generator(spar, tmp_path):
@@ -262,7 +264,7 @@ def test_a_resonance_in_a_negligible_channel_is_no_warning(planar):
 
 @needs_rosco_files
 def test_the_report_of_planar_files(planar, tmp_path):
-    panels = next(drawings(planar, planar.loads)).figure.panels
+    panels = next(drawings(planar, planar.case_results)).figure.panels
     assert [p.title.split()[0] for p in panels[:4]] == ["Surge", "Heave", "Pitch", "Tower"]
     write_results(planar, tmp_path, figures=False)
     page = (tmp_path / "report.html").read_text(encoding="utf-8")

@@ -10,7 +10,7 @@ import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.turbine.servodyn import VariableSpeed
-from fowtio.results.checks import assembly_alerts, loads_alerts, results
+from fowtio.results.checks import loads_alerts, operating_point_alerts, results
 from fowtio.study.building.model import build as build_model
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.parts import RotorEntry
@@ -66,7 +66,7 @@ def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
 
 def test_deck_alone_runs_with_its_controller(operating):
     """Below rated wind the torque follows the wind, above it pitch holds speed and power."""
-    loads = {item.case.name: item for item in solve_cases(operating).loads}
+    loads = {item.case.name: item for item in solve_cases(operating).case_results}
     low, high = (loads[name].statistics.select(ROTOR_CHANNELS) for name in ("op08", "op18"))
     speed, pitch, power = (
         ROTOR_SIGNALS.index(name) for name in ("rotor_speed", "blade_pitch", "generator_power")
@@ -87,7 +87,7 @@ def test_thrust_makes_pitch_skewed(recorded):
     """
     skewness = {
         item.case.name: item.statistics.skewness[item.channels.index("PtfmPitch")]
-        for item in solve_cases(recorded).loads
+        for item in solve_cases(recorded).case_results
     }
     assert skewness["op08"] == pytest.approx(0.31, abs=0.08)
     assert skewness["op12"] == pytest.approx(-0.20, abs=0.08)
@@ -152,7 +152,7 @@ def test_still_water_and_steady_wind_cause_no_random_response(oc4_folder):
     """A deck without waves and turbulence has only periodic loads."""
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     calm = replace(case.cases[0], turbulence=None, sea=SeaState(kind="still"))
-    loads = solve_cases(assemble_study(replace(case, cases=(calm,)))).loads
+    loads = solve_cases(assemble_study(replace(case, cases=(calm,)))).case_results
     np.testing.assert_allclose(loads[0].spectra, loads[0].channels.turning, atol=1e-12)
     assert loads[0].statistics.std[loads[0].channels.index("RootMxb1")] > 1e6  # gravity
 
@@ -172,7 +172,9 @@ def test_surge_that_the_controller_drives_is_no_fault_of_the_study(oc4_folder):
     floater. The pitch, whose damping is -7 % there, is a warning.
     """
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"), speeds=[11.5])
-    alerts = [a for a in assembly_alerts(model) if a.code == "damping" and "11.5" in a.message]
+    alerts = [
+        a for a in operating_point_alerts(model) if a.code == "damping" and "11.5" in a.message
+    ]
     causes = {alert.message.partition(":")[0]: alert.severity for alert in alerts}
     assert causes == {
         "The controller destabilises surge": "info",
@@ -206,7 +208,7 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder, monk
 def test_overspeed_and_small_negative_damping(operating, monkeypatch):
     """Beyond the controller's own shutdown speed, and by the margin of the damping."""
     state = next(s for s in operating.cases if s.name == "op18")
-    loads = solve_cases(operating, [state]).loads
+    loads = solve_cases(operating, [state]).case_results
     discon = operating.model.source.deck.servodyn.discon
     top = loads[0].largest["RotSpeed"]
     for ratio, limit, found in ((-0.002, 1.01, {}), (-0.01, 0.99, {"overspeed": "warning"})):

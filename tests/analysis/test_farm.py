@@ -65,7 +65,7 @@ def test_a_farm_of_one_is_the_single_turbine_with_the_wave_phase_of_its_position
     found = fowtio.analyse_farm(fowtio.Farm(floaters=[floater], mooring=mooring), [case], QUICK)[0]
     for own in (found.floaters["A"].all_statistics, found.tensions):
         expected = alone.all_statistics.select(own.names)
-        for name in ("std", "maximum", "equivalent"):  # the iterations are the same
+        for name in ("std", "maximum", "equivalent_range"):  # the iterations are the same
             np.testing.assert_allclose(getattr(own, name), getattr(expected, name), rtol=1e-4)
     distance = place[0] * np.cos(SEA.heading) + place[1] * np.sin(SEA.heading)
     phase = np.exp(-1j * wavenumber(found.omega, model.depth, model.gravity) * distance)

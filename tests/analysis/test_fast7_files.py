@@ -12,7 +12,7 @@ from lin_samples import planar, without_outputs
 import fowtio
 from fowtio.errors import CaseError
 from fowtio.formats.openfast.fast7 import read_records
-from fowtio.results.checks import assembly_alerts
+from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.study_file import LinearisationEntry
 from fowtio.study.turbine import lin_files
@@ -56,7 +56,7 @@ def analysed(case):
 
 
 def warning_codes(results):
-    return {alert.code for alert in assembly_alerts(results) if alert.severity != "info"}
+    return {alert.code for alert in operating_point_alerts(results) if alert.severity != "info"}
 
 
 @pytest.fixture
@@ -134,13 +134,13 @@ def test_a_wrong_wind_speed_is_noticed(stated):
 
 def test_a_missing_wind_input_is_a_warning(change):
     change(lambda record: replace(record, input_names=("none",) * len(record.input_names)))
-    alerts = assembly_alerts(assemble_study(study("system", 9)))
+    alerts = operating_point_alerts(assemble_study(study("system", 9)))
     assert [a.severity for a in alerts if "Disturbnc 1" in a.remedy] == ["warning"]
 
 
 def test_a_gross_imbalance_is_an_error_in_every_wind():
     case = study("turbine", 9, 18)
     light = replace(case, parts=replace(case.parts, platform_mass=6.9e6))  # 7 % of the buoyancy
-    (alert,) = (a for a in assembly_alerts(assemble_study(light)) if a.code == "balance")
+    (alert,) = (a for a in operating_point_alerts(assemble_study(light)) if a.code == "balance")
     assert (alert.severity, alert.states) == ("error", ("U9", "U18"))
     assert re.findall(r"\d+", alert.message) == ["7"]

@@ -20,7 +20,7 @@ def study(oc4_folder):
 
 @pytest.fixture(scope="module")
 def flexible(study):
-    return solve_cases(assemble_study(study)).loads[0]
+    return solve_cases(assemble_study(study))[0]
 
 
 def whirling_frequencies(modes, blade_mode):
@@ -47,7 +47,7 @@ def test_whirling_modes_of_a_real_linearisation_lie_two_rotor_speeds_apart(flexi
 
 def test_surge_hardly_depends_on_the_flexibility_of_the_rotor(study, flexible):
     seven = replace(study, dofs=(*PLATFORM_DOFS, "tower_fa1"))
-    condensed = solve_cases(assemble_study(seven)).loads[0]
+    condensed = solve_cases(assemble_study(seven))[0]
     assert len(flexible.point.system.dofs) - len(condensed.point.system.dofs) == 10
     with_blades, without = (
         result.statistics.std[result.channels.index("PtfmSurge")]

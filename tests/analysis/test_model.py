@@ -13,7 +13,7 @@ import pytest
 import fowtio
 from fowtio import cache
 from fowtio.analysis.analyse import analyse
-from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.formats.openfast.edit import set_values
 from fowtio.results.checks import model_alerts
 from model.dynamics.rigid_body import RigidBody
@@ -48,7 +48,7 @@ def figures(model, cases=(CALM, STEADY)):
     """Mean, standard deviation, DEL and maximum of the main channels."""
     names = ["PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt", "T[2]"]
     found = [item.statistics.select(names) for item in analyse(model, cases, SETTINGS)]
-    return np.array([[s.mean, s.std, s.equivalent, s.maximum] for s in found])
+    return np.array([[s.mean, s.std, s.equivalent_range, s.maximum] for s in found])
 
 
 def edit(path, **values):
@@ -106,7 +106,7 @@ def test_a_changed_linearisation_equals_the_changed_structure(models, name):
     """OpenFAST's parked linearisation and the structural model agree within 0.5 %."""
     changed = models[TABULATED].scaled(name, 1.3)
     original, tabulated, structural = (
-        operating_points(model, [CALM], SETTINGS)[0].modes.frequency
+        solve_operating_points(model, [CALM], SETTINGS)[0].modes.frequency
         for model in (models[TABULATED], changed, replace(changed, turbines=()))
     )
     np.testing.assert_allclose(tabulated, structural, rtol=0.005)
@@ -187,7 +187,7 @@ def test_unchanged_parts_are_not_computed_again(models, monkeypatch, tmp_path):
     model = models[CONTROLLED]
     monkeypatch.setenv(cache.CACHE_VARIABLE, str(tmp_path))
     cache.forget()
-    operating_points(model, [TURBULENT], SETTINGS)
+    solve_operating_points(model, [TURBULENT], SETTINGS)
     steps = (
         counted(coefficients, "refined"),
         counted(aerodynamics, "blade_performance"),
@@ -202,7 +202,7 @@ def test_unchanged_parts_are_not_computed_again(models, monkeypatch, tmp_path):
         (model.scaled("controller.pitch.integral", 0.9), [1, 0, 4]),
         (model.scaled("aerodynamics.blade.chord", 1.01), [1, 1, 5]),
     ):
-        operating_points(changed, [TURBULENT], SETTINGS)
+        solve_operating_points(changed, [TURBULENT], SETTINGS)
         assert [step.call_count for step in steps] == calls
 
 

@@ -31,7 +31,7 @@ def storm():
     state = model.cases[0]
     height = 4 * record.channel("Wave1Elev").std()
     state = replace(state, sea=replace(state.sea, significant_height=height))
-    (loads,) = solve_cases(model, [state]).loads
+    (loads,) = solve_cases(model, [state]).case_results
     return model, loads, record
 
 
@@ -48,7 +48,7 @@ def test_tension(storm, channel):
     assert figures.std[k] == pytest.approx(tension.std(), rel=0.03)
     ranges = fatpack.find_rainflow_ranges(tension, k=256)
     equivalent = (np.sum(ranges**4) / record.time[-1]) ** 0.25  # at 1 Hz
-    assert figures.equivalent[k] == pytest.approx(equivalent, rel=0.06)
+    assert figures.equivalent_range[k] == pytest.approx(equivalent, rel=0.06)
     largest = np.abs(tension - tension.mean()).max()
     assert figures.extreme[k] == pytest.approx(largest, rel=0.2)
 
@@ -94,7 +94,7 @@ def test_the_study_switches_the_lines(storm):
     model, loads, _ = storm
     options = replace(model.model.source.study.options, line_dynamics="quasi_static")
     still = assemble_study(replace(model.model.source.study, options=options))
-    (slow,) = solve_cases(still).loads
+    (slow,) = solve_cases(still).case_results
     upwind = loads.channels.index("T[2]")
     assert slow.statistics.std[upwind] < 0.6 * loads.statistics.std[upwind]
     assert slow.response.lines is None
@@ -123,7 +123,7 @@ def test_resonances_in_a_mild_sea_are_resolved(storm):
     model, loads, _ = storm
     sea = replace(loads.case.sea, significant_height=1.0, peak_period=6.0)
     cases = [replace(loads.case, name="mild", sea=sea), loads.case]
-    mild, high = solve_cases(model, cases).loads
+    mild, high = solve_cases(model, cases).case_results
     assert mild.response.lines.resolved
     assert not high.response.lines.resolved
     assert high.statistics.std == pytest.approx(loads.statistics.std, rel=1e-3, abs=1e-3)

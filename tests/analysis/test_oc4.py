@@ -451,7 +451,7 @@ def test_grid_converges(oc4, oc4_loads):
     fine = assemble_study(
         replace(oc4.model.source.study, settings=replace(oc4.settings, frequency_count=3000))
     )
-    for item in solve_cases(fine).loads:
+    for item in solve_cases(fine).case_results:
         coarse = oc4_loads[item.case.name].statistics.std
         moving = (
             item.statistics.std

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.results.checks import model_alerts
 from fowtio.results.checks.equilibrium import STALL_REMEDY
 from model.loads.statistics import statistics
@@ -35,7 +35,7 @@ def run(model):
 
 def test_blade_2_has_the_loads_of_blade_1_a_third_of_a_turn_later(run):
     first, later = run(10), run(130)
-    second = statistics(first.point.other_blades, first.response, 3600.0, counted=False)
+    second = statistics(first.point.other_blades, first.response, 3600.0, rainflow=False)
     found = second.select(["RootMxb2", "RootMyb2"])
     expected = later.statistics.select(["RootMxb1", "RootMyb1"])
     # The two analyses have their own frequency grids.
@@ -58,7 +58,7 @@ def test_a_blade_that_is_longer_in_aerodyn_gives_a_warning(model):
     blade = replace(model.aerodynamics.blade, radius=1.1 * model.aerodynamics.blade.radius)
     longer = replace(model, aerodynamics=replace(model.aerodynamics, blade=blade))
     storm = replace(model.source.load_cases[2], turbulence=None)
-    (point,) = operating_points(model, [storm], SETTINGS)
+    (point,) = solve_operating_points(model, [storm], SETTINGS)
 
     def messages(model, point):
         return str([alert.message for alert in model_alerts(model, (), [point], SETTINGS)])

@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.analysis.resonance import tower_margin
 from model.turbine.structure.resonance import frequency_margin
 
@@ -52,7 +52,7 @@ def test_the_tower_mode_stays_on_its_branch_where_it_couples_with_the_blades(oc4
 @pytest.mark.extended
 def test_the_tilt_of_a_tension_leg_platform_counts_as_a_tower_mode(oc4_folder):
     model = fowtio.build(oc4_folder.parent / "scorecard/tlp_5mw/study.fowt")
-    (point,) = operating_points(model, [steady(18.0)], COARSE)
+    (point,) = solve_operating_points(model, [steady(18.0)], COARSE)
     margin = tower_margin(model, point, [point.turbine.rotor_speed])
     assert (margin.mode, margin.order) in (("roll", 1), ("pitch", 1))
 

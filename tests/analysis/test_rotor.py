@@ -12,8 +12,8 @@ from fowtio.analysis.load_case import Operation
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.study.building.model import build
-from fowtio.study.forms.form import read_form
 from fowtio.study.parts import rotor_entry
+from fowtio.study.schemas.schema import read_by_schema
 from fowtio.study.study_file import STUDY_FILE, load
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings
@@ -64,7 +64,7 @@ def study(table, tmp_path):
             f'------- FOWTIO STUDY FILE\nx\n"{name}"  RotorTable - table\n5.2966  RotorPower -'
             f" MW\n12.1  RatedSpeed - rpm\n6.9  MinSpeed - rpm\n0.0  FinePitch - deg\n{more}END\n"
         )
-        return read_form(STUDY_FILE, file)
+        return read_by_schema(STUDY_FILE, file)
 
     return make
 
@@ -101,7 +101,7 @@ def test_names_and_units(study):
 def test_no_table_is_no_rotor(tmp_path):
     file = tmp_path / "x.fowt"
     file.write_text("------- FOWTIO STUDY FILE\nx\n11 WindSpeed - x\nEND\n")
-    assert rotor_entry(read_form(STUDY_FILE, file)) is None
+    assert rotor_entry(read_by_schema(STUDY_FILE, file)) is None
 
 
 def test_operating_points(study, deck):

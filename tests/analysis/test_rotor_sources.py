@@ -45,7 +45,7 @@ def study_of(deck, inputs=""):
 def solved(study, speed=16.0):
     """Return the statistics in steady wind, and the severities of the alerts by code."""
     model = fowtio.build(study)
-    result = fowtio.analyse(model, [steady_case(speed)]).loads[0]
+    result = fowtio.analyse(model, [steady_case(speed)])[0]
     return result.statistics, {alert.code: alert.severity for alert in all_alerts(model, [result])}
 
 
@@ -122,7 +122,7 @@ def test_blade_data_in_open_loop_keep_the_linearised_operating_point():
 def test_blades_of_another_rotor_are_noticed():
     model = fowtio.build(spar(controller=None)).scaled("aerodynamics.blade.chord", 1.5)
     assert model.shear == pytest.approx(0.11)  # PLexp of the linearised deck
-    results = fowtio.analyse(model, [steady_case(18.0)]).loads
+    results = fowtio.analyse(model, [steady_case(18.0)]).case_results
     assert "linearisation" in {alert.code for alert in all_alerts(model, results)}
 
 
@@ -130,7 +130,7 @@ def test_blades_of_another_rotor_are_noticed():
 def test_channels_are_marked_without_blade_data():
     model = fowtio.build(spar(aerodyn=None))
     case = model.source.load_cases[0]
-    result = fowtio.analyse(model, [case]).loads[0]
+    result = fowtio.analyse(model, [case])[0]
     assert "no_blade_data" in {alert.code for alert in all_alerts(model, [result])}
     marked = {row[0] for row in statistics_table(result).rows if "too low" in row[1]}
     assert "TwrBsMxt" in marked

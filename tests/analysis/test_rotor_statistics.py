@@ -130,7 +130,9 @@ def missed_statistics(result, records):
         hours.append(
             [data.mean(axis=1), data.std(axis=1), dels, data.max(axis=1), data.min(axis=1)]
         )
-    method = np.array([0.01 * s.std, 0.01 * s.std, 0.05 * s.equivalent, 0.2 * s.std, 0.2 * s.std])
+    method = np.array(
+        [0.01 * s.std, 0.01 * s.std, 0.05 * s.equivalent_range, 0.2 * s.std, 0.2 * s.std]
+    )
     allowed = 4 * np.std(hours, axis=0, ddof=1) / np.sqrt(len(hours)) + method[:, moving]
     excess = np.abs(np.mean(hours, axis=0) - estimates(result)[:, moving]) / allowed
     names = np.array(s.names)[moving]
@@ -202,7 +204,7 @@ def test_standard_errors_are_the_scatter_over_seeds(run):
     # The errors omit the effect of the mean rotor speed on the blade-passing spectra, which is all
     # that sway and yaw have. It must stay below 0.2 % of each statistic, 0.1 % of σ for means.
     matters = scatter > 2e-3 * np.array(
-        [s.std / 2, s.std, s.equivalent, s.extreme, s.extreme_below]
+        [s.std / 2, s.std, s.equivalent_range, s.extreme, s.extreme_below]
     )
     assert matters.sum(axis=1).min() >= 5
     ratio = {

@@ -13,7 +13,7 @@ import openfast_samples as samples
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
-from fowtio.results.checks import assembly_alerts
+from fowtio.results.checks import operating_point_alerts
 from fowtio.results.report.run import write_member_drift
 from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
@@ -96,13 +96,13 @@ def test_moving_lines_damp_slow_drift(folder):
 
 
 def test_what_was_used_is_said(folder):
-    texts = [str(a) for a in assembly_alerts(solved(folder, heading=30.0)[0])]
+    texts = [str(a) for a in operating_point_alerts(solved(folder, heading=30.0)[0])]
     assert any("no second-order wave forces for 30°" in t for t in texts)
     assert any("oc4.8, Newman's approximation" in t for t in texts)
-    left_out = [str(a) for a in assembly_alerts(solved(folder, "none")[0])]
+    left_out = [str(a) for a in operating_point_alerts(solved(folder, "none")[0])]
     assert any("omitted (WaveDrift none)" in t for t in left_out)
     samples.set_value(folder / "HydroDyn.dat", "SumQTF", "12")
-    missing = {a.code: str(a) for a in assembly_alerts(solved(folder, heading=0.0)[0])}
+    missing = {a.code: str(a) for a in operating_point_alerts(solved(folder, heading=0.0)[0])}
     assert "oc4.12s" in missing["second_order_file"]
 
 
@@ -114,7 +114,9 @@ def test_forces_of_members_for_a_file_that_is_missing(folder):
     samples.set_value(folder / "HydroDyn.dat", "NewmanApp", "0")
     samples.set_value(folder / "HydroDyn.dat", "DiffQTF", "12")
     model, estimated = solved(folder)
-    assert "estimated from the members of the hull" in " ".join(map(str, assembly_alerts(model)))
+    assert "estimated from the members of the hull" in " ".join(
+        map(str, operating_point_alerts(model))
+    )
     write_member_drift(solve_cases(model)[0].drift, model.model.hydro, folder / "hydro" / "oc4.12d")
     model, read = solved(folder)
     assert model.model.drift.source == "oc4.12d, full difference-frequency transfer functions"

@@ -13,10 +13,10 @@ import pytest
 from fast7_samples import DOF_NAMES, fast7_model, fast7_text
 
 import fowtio
-from fowtio.analysis.load_case_points import as_assembly
+from fowtio.analysis.load_case_points import as_operating_points
 from fowtio.errors import CaseError, FormatError, ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
-from fowtio.results.checks import assembly_alerts
+from fowtio.results.checks import operating_point_alerts
 from model.conventions import PLATFORM_DOFS
 from model.turbine.structure.matrices import structural_matrices
 from model.turbine.structure.tower import TOWER_MODES
@@ -131,7 +131,11 @@ def test_load_inputs_give_the_geometry_and_mass_of_elastodyn(study, files, deck)
 def test_whole_system_files_without_their_deck_keep_the_damping_positive(study, oc4, tmp_path):
     """The study's deck has drag, which the files lack and which must not be subtracted."""
     (tmp_path / "copy.lin").write_bytes((LIN / "parked/main.1.lin").read_bytes())
-    found = as_assembly(fowtio.build(study(DECK, row(0, tmp_path / "copy.lin")))).points[0].modes
+    found = (
+        as_operating_points(fowtio.build(study(DECK, row(0, tmp_path / "copy.lin"))))
+        .points[0]
+        .modes
+    )
     assert found.damping_ratio == pytest.approx(oc4.points[0].modes.damping_ratio, abs=1e-4)
 
 
@@ -265,7 +269,7 @@ def test_wrong_or_missing_values_are_named(study, values, rows, message):
 
 
 def alerts_of(model):
-    return assembly_alerts(as_assembly(model))
+    return operating_point_alerts(as_operating_points(model))
 
 
 def test_what_the_files_cannot_give_is_reported(study):
@@ -300,9 +304,11 @@ def test_all_structural_modes_about_a_lower_reference_point(study, tmp_path):
     files = row(0, folder / "main.1.lin")
     with pytest.raises(CaseError, match="PtfmRef"):
         fowtio.build(study(FLOATER, files))
-    found = as_assembly(fowtio.build(study(FLOATER | {"PtfmRef": "0 0 -5"}, files))).points[0]
+    found = as_operating_points(fowtio.build(study(FLOATER | {"PtfmRef": "0 0 -5"}, files))).points[
+        0
+    ]
     of_deck = replace(fowtio.build(folder / "main.fst"), dofs=found.system.dofs)
-    expected = as_assembly(of_deck).points[0].modes
+    expected = as_operating_points(of_deck).points[0].modes
     assert found.modes.frequency == pytest.approx(expected.frequency, rel=0.01)
 
 
@@ -402,12 +408,14 @@ def test_regression_files_of_openfast_without_their_deck(study, tmp_path, name):
     deck = SHARED / "decks/rtest5" / name / f"{name}.fst"
     (tmp_path / "copy.lin").write_bytes(deck.with_suffix(".1.lin").read_bytes())
     found = (
-        as_assembly(fowtio.build(study({"Deck": deck}, row(0, tmp_path / "copy.lin"))))
+        as_operating_points(fowtio.build(study({"Deck": deck}, row(0, tmp_path / "copy.lin"))))
         .points[0]
         .modes
     )
     rigid = fowtio.build(replace(fowtio.load(deck), dofs=PLATFORM_DOFS + TOWER_MODES))
-    assert found.frequency == pytest.approx(as_assembly(rigid).points[0].modes.frequency, rel=0.01)
+    assert found.frequency == pytest.approx(
+        as_operating_points(rigid).points[0].modes.frequency, rel=0.01
+    )
     assert found.damping_ratio.min() > -1e-4
 
 

@@ -21,7 +21,7 @@ def rewrite(study, old, new):
 
 def test_a_spectrum_from_a_file_is_that_sea(trial):
     study = trial(height=2.0)
-    expected = solve_cases(assemble_study(fowtio.load(study))).loads[0].statistics.std
+    expected = solve_cases(assemble_study(fowtio.load(study)))[0].statistics.std
     hertz = np.linspace(0.02, 0.9, 3000)
     density = (
         wave_spectrum(

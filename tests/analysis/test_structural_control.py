@@ -14,7 +14,7 @@ import deck_builder as builder
 import openfast_samples as samples
 
 import fowtio
-from fowtio.analysis.load_case_points import as_assembly
+from fowtio.analysis.load_case_points import as_operating_points
 from fowtio.formats.deck.deck import read_deck
 from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS, point_motion
@@ -85,7 +85,7 @@ def test_the_stroke_of_a_tower_damper_loads_only_the_sections_below_it(tmp_path)
     builder.add_control(fst, tower={"tmd.dat": text})
     model = fowtio.build(fowtio.load(fst))
     options = replace(model.options, extras=ExtraOutputs(tower_sections=(30.0, 60.0)))
-    point = as_assembly(replace(model, options=options)).points[0]
+    point = as_operating_points(replace(model, options=options)).points[0]
     structure = model.structure
     moments = point.outputs.select(["TwrBsMyt", "TwrMy@30m", "TwrMy@60m"])
     stroke = point.system.dofs.index("damper1_x")

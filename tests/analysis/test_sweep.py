@@ -15,7 +15,7 @@ COARSE = fowtio.Settings(frequency_count=120, realisations=32)
 KEYS = {
     "mean": "mean",
     "std": "std",
-    "equivalent_range": "equivalent",
+    "equivalent_range": "equivalent_range",
     "expected_maximum": "maximum",
 }
 

@@ -206,7 +206,7 @@ class TestTables:
         rows = dict(zip(found.names, rows, strict=True))
         assert rows["PtfmSurge"] == (None, None)
         assert rows["TwrBsMyt"] == pytest.approx(
-            (4, 1e-6 * found.equivalent[found.index("TwrBsMyt")])
+            (4, 1e-6 * found.equivalent_range[found.index("TwrBsMyt")])
         )
         tension = tables.main_loads(loads).column("Line tension, largest DEL")[0]
         assert tension == max(rows[f"T[{k}]"][1] for k in (1, 2, 3))
@@ -316,7 +316,7 @@ class TestNetcdf:
                 sea=dataclasses.replace(spread, spreading=None),
             ),
         ]
-        found = solve_cases(oc4, states).loads
+        found = solve_cases(oc4, states).case_results
         write_netcdf(tmp_path / "a.nc", study_dataset(oc4, found, ()))
         data = xr.load_dataset(tmp_path / "a.nc")
         several = len(found[0].response.excitation.heading)

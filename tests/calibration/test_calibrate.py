@@ -16,9 +16,9 @@ from fowtio.errors import CaseError
 from fowtio.formats.series.channels import ChannelName
 from fowtio.study.building.coefficients import damping_fields
 from fowtio.study.building.operating_points import assemble_study
-from fowtio.study.forms.writing import EditedFile
 from fowtio.study.parts import COEFFICIENTS, Coefficient
 from fowtio.study.references import DecayReference
+from fowtio.study.schemas.writing import EditedFile
 from fowtio.study.study_file import STUDY_FILE
 from fowtio.validation.decay import compare_decay
 from validation.tools.third_party import SHARED
@@ -162,9 +162,9 @@ def test_the_drag_of_the_lines_damps_a_decay(oc4_folder):
 
     The lines give a third of the damping. The record gives the total to 5 %.
     """
-    assembly = assemble_study(fowtio.load(oc4_folder / "input/moordyn.fst"))
+    operating_points = assemble_study(fowtio.load(oc4_folder / "input/moordyn.fst"))
     decay = DecayReference(channel="PtfmSurge", file=HERE / "surge_moordyn.csv")
-    assert np.abs(compare_decay(assembly, decay).level_errors).max() < 0.05
+    assert np.abs(compare_decay(operating_points, decay).level_errors).max() < 0.05
 
 
 def test_a_poor_decay_neither_passes_nor_calibrates(oc4, study, tmp_path):

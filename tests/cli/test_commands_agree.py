@@ -16,7 +16,7 @@ from fowtio.results.explorer import variations
 
 TOLERANCE = 0.005  # the requirement; the explorer does not interpolate, so it needs no more
 KEYS = "mean", "std", "equivalent_range", "expected_maximum"
-ATTRIBUTES = dict(zip(KEYS, ("mean", "std", "equivalent", "maximum"), strict=True))
+ATTRIBUTES = dict(zip(KEYS, ("mean", "std", "equivalent_range", "maximum"), strict=True))
 STUDY = """--- FOWTIO STUDY FILE ---
 Closed loop and an idling storm, with settings that are not the defaults
 "{0}/input/operating.fst" Deck

@@ -36,7 +36,9 @@ def test_shear_is_reported(cli, trial, oc4_folder, tmp_path, command):
 def test_validate_warns_about_the_compared_load_cases(oc4, oc4_validation, capsys, compared):
     states = [replace(s, yaw_error=0.3) if s.wind_speed else s for s in oc4.cases]
     model = oc4.with_cases(states)
-    study = StudyValidation(assembly=model, comparisons=(replace(oc4_validation, case=compared),))
+    study = StudyValidation(
+        operating_points=model, comparisons=(replace(oc4_validation, case=compared),)
+    )
     print_document(validation_document(study))
     for text in (capsys.readouterr().out, str(plain(validation_document(study))["alerts"])):
         assert ("yaw error" in text) == (compared == "operating")

@@ -17,7 +17,7 @@ from fowtio.cli import app
 from fowtio.report.document import Document
 from fowtio.report.table import Column, Table, columns
 from fowtio.report.terminal import print_document, to_text
-from fowtio.results.report import check_and_modes as assembly
+from fowtio.results.report import check_and_modes as operating_points
 from fowtio.results.report.run import run_document
 from fowtio.results.study_results import StudyResults
 
@@ -61,7 +61,7 @@ def test_results_fit_the_terminal(oc4, oc4_loads, width, monkeypatch, capsys):
     alert = Alert(severity=WARNING, code="trial", message="word " * 60, states=("storm",))
     results = replace(StudyResults.of(oc4, oc4_loads.values()), alerts=(alert,))
     print_document(run_document(results))
-    print_document(assembly.check_document(oc4))
+    print_document(operating_points.check_document(oc4))
     lines = capsys.readouterr().out.splitlines()
     assert max(map(len, lines)) <= width
     assert max(map(len, lines)) > 0.9 * width  # the room is used

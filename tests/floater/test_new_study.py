@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.design.bem.quick import quick_coefficients
 from fowtio.design.floater.from_hull import new_study
 from fowtio.design.floater.report import write_examples
@@ -17,7 +17,7 @@ from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.resources import case_folder
-from fowtio.results.checks import assembly_alerts
+from fowtio.results.checks import operating_point_alerts
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.scene.panels import normals
 from fowtio.study.building.operating_points import assemble_study, check_study
@@ -87,7 +87,7 @@ def test_ballast_reproduces_the_published_platforms(made, kind, mass, centre, in
 )
 def test_natural_periods_are_those_reported(made, kind, mode, period, tolerance):
     model = assemble_study(fowtio.load(made[kind].study), speeds=(0.0,))
-    assert not [a for a in assembly_alerts(model) if a.severity == "error"]
+    assert not [a for a in operating_point_alerts(model) if a.severity == "error"]
     modes = model.points[0].modes
     found = 2 * np.pi / modes.frequency[modes.names.index(mode)]
     assert found == pytest.approx(period, rel=tolerance)
@@ -223,7 +223,7 @@ def test_close_modes_of_a_spar_in_operation_are_all_found(made):
     """Heave, roll and pitch lie within 6 %. The pitch mode was once lost to a distant root."""
     model = fowtio.build(made["spar"].study)
     case = next(case for case in model.source.load_cases if case.name == "below_rated")
-    (point,) = operating_points(model, [case], fowtio.Settings())
+    (point,) = solve_operating_points(model, [case], fowtio.Settings())
     index = [point.modes.names.index(name) for name in ("heave", "roll", "pitch")]
     # The added mass of a slender spar hardly depends on the frequency.
     assert point.modes.frequency[index] == pytest.approx(

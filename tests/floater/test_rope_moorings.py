@@ -125,7 +125,7 @@ def test_a_taut_design_is_priced_and_analysed_as_its_exported_study(tmp_path):
     exported = fowtio.fatigue_study(
         fowtio.load(designs.export("one", np.array([0.19]), tmp_path / "one"))
     )
-    checks, account = exported.moorings, {item.name: item for item in design.account}
+    checks, account = exported.moorings, {item.name: item for item in design.cost_items}
     use = max(load.maximum[1] / load.line.breaking_load for load in checks.intact)
     assert design.value("tension_use:storm") == pytest.approx(use, rel=1e-3)  # digits of the deck
     clearance = min(load.clearance for load in checks.ropes)

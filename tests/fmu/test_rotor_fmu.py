@@ -13,7 +13,7 @@ from fmu_samples import WIND_SPEEDS, make, scheduled
 from rotor_in_wind import simulate
 
 import fowtio
-from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.errors import ModelError
 from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.check import simulate_load_case
@@ -274,7 +274,7 @@ def test_a_ramp_of_the_wind(oc4_folder, tmp_path):
         found = runner.run(len(wind) - 1, 0.1, {"Wind.Speed": wind}, names, STEADY)
     # Near rated wind speed, the mean thrust in turbulence is several per cent lower.
     steady = [replace(model.cases[0], wind_speed=speed, turbulence=None) for speed in speeds]
-    for k, point in enumerate(operating_points(model.model, steady, model.settings)):
+    for k, point in enumerate(solve_operating_points(model.model, steady, model.settings)):
         means = dict(zip(point.outputs.names, point.outputs.mean, strict=True))
         known = [means[n] for n in ("PtfmSurge", "PtfmPitch", "TTDspFA")]
         end = hold + k * (hold + ramp)

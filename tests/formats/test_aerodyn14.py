@@ -6,8 +6,8 @@ import numpy as np
 import pytest
 
 from fowtio.errors import FormatError
-from fowtio.formats.deck.account.entries import account, omissions
 from fowtio.formats.deck.aerodyn import air_density_of, dynamic_inflow_of, read_aerodyn
+from fowtio.formats.deck.coverage.entries import input_coverage, omissions
 from fowtio.formats.openfast.input import read_input
 
 INPUT = Path(__file__).parents[2] / "validation/oc4_deepcwind/input"
@@ -63,10 +63,13 @@ def test_elements_give_the_blade_of_aerodyn_15(path, blade):
 
 
 def test_what_is_not_modelled_is_reported(path):
-    assert not omissions(account("aerodyn", path))
+    assert not omissions(input_coverage("aerodyn", path))
     edit(path, "EQUIL", "DYNIN")
     edit(path, "0.0 TwrShad", "0.1 TwrShad")
-    assert {entry.name for entry in omissions(account("aerodyn", path))} == {"InfModel", "TwrShad"}
+    assert {entry.name for entry in omissions(input_coverage("aerodyn", path))} == {
+        "InfModel",
+        "TwrShad",
+    }
     assert dynamic_inflow_of(read_input(path)) is not None
 
 

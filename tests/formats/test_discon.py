@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from fowtio.errors import FormatError
-from fowtio.formats.deck.account.entries import account, omissions
+from fowtio.formats.deck.coverage.entries import input_coverage, omissions
 from fowtio.formats.openfast.discon import read_discon
 
 RATIO = 97.0
@@ -130,7 +130,7 @@ def test_feedback_pitches_to_feather_when_the_nacelle_moves_downwind(tmp_path):
 def test_modes_that_are_not_modelled_are_listed(tmp_path):
     content = read(tmp_path, IPC_ControlMode="1", Flp_Mode="0")
     (name, _, _, line, *_), *more = (
-        e for e in omissions(account("rosco", content.path)) if not e.minor
+        e for e in omissions(input_coverage("rosco", content.path)) if not e.minor
     )
     assert name == "IPC_ControlMode"
     assert not more

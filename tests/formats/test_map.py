@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.deck.account.entries import file_account, omissions
+from fowtio.formats.deck.coverage.entries import file_coverage, omissions
 from fowtio.formats.mooring.map import MAP, map_mooring, read_map, write_map
 from fowtio.formats.recording import recording
 from fowtio.formats.registry import recognise
@@ -197,7 +197,7 @@ def test_an_indented_option_is_skipped_and_reported(tmp_path):
     """OpenFAST 5.0.0 has one line with this file."""
     path = spar_file(tmp_path, [ANCHOR, f"2 {FAIRLEAD}"], ["1 chain 902.2 1 2"], " repeat 120 240")
     assert map_mooring(read_map(path), **WATER).line_names == ("1",)
-    assert [entry.name for entry in omissions(file_account(path, MAP))] == ["repeat"]
+    assert [entry.name for entry in omissions(file_coverage(path, MAP))] == ["repeat"]
 
 
 @pytest.mark.parametrize("dress", ["crlf", "tabs", "latin-1"])
@@ -283,13 +283,13 @@ def test_a_stack_of_designs_is_not_a_file(tmp_path):
 def test_a_flag_that_acts_is_accounted_as_used(tmp_path, flag):
     with recording() as record:
         mooring(tmp_path, SAMPLE.replace("gx_pos", flag))
-    entries = file_account(tmp_path / "map.dat", MAP, record)
+    entries = file_coverage(tmp_path / "map.dat", MAP, record)
     assert [entry.state for entry in entries if entry.name == flag] == ["used"]
 
 
 def test_negative_friction_is_none_and_reported(tmp_path):
     assert mooring(tmp_path, SAMPLE.replace("E8  1.0", "E8  -1")).seabed_friction[0] == 0
-    assert [entry.name for entry in omissions(file_account(tmp_path / "map.dat", MAP))] == ["CB"]
+    assert [entry.name for entry in omissions(file_coverage(tmp_path / "map.dat", MAP))] == ["CB"]
 
 
 @pytest.mark.parametrize("angle", ["1e-30", "360", "-240"])

@@ -6,7 +6,7 @@ from test_map import WATER, equal
 from test_map import mooring as map_sample
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.deck.account.entries import account, omissions
+from fowtio.formats.deck.coverage.entries import input_coverage, omissions
 from fowtio.formats.mooring.common import DYNAMICS
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn, write_moordyn
 from fowtio.resources import case_folder
@@ -84,7 +84,7 @@ FAIRTEN1
 
 
 def omitted(path):
-    return {entry.name: entry for entry in omissions(account("moordyn", path))}
+    return {entry.name: entry for entry in omissions(input_coverage("moordyn", path))}
 
 
 def mooring(tmp_path, text, **keywords):

@@ -9,7 +9,7 @@ import pytest
 from deck_variants import OFF_CENTRE, VARIANTS, write_deck
 
 import fowtio
-from fowtio.analysis.load_case_points import as_assembly
+from fowtio.analysis.load_case_points import as_operating_points
 from fowtio.export.fmu.linear_model import linearise
 from fowtio.study.building.operating_points import check_study
 from model.hydro.coefficients import infinite_added_mass
@@ -37,17 +37,17 @@ def test_locked_motions_have_their_initial_values_and_no_modes(tmp_path, cli):
 
 def test_hub_motion_from_recorded_channels(tmp_path):
     """The wind is along y. The hub is 90 m above still water and 98 m above the reference point."""
-    assembly = check_study(write_deck(tmp_path, **OBLIQUE))
+    operating_points = check_study(write_deck(tmp_path, **OBLIQUE))
     names = ["PtfmSurge", "PtfmSway", "PtfmRoll", "TTDspFA", "GenPwr"]
-    arms = assembly.points[0].hub_displacement(assembly.model.structure, names)
+    arms = operating_points.points[0].hub_displacement(operating_points.model.structure, names)
     assert arms == pytest.approx(
         [0, 1, -98, 0, 0], rel=0.02, abs=1e-9
     )  # 25 m × 3° of heel is 1.3 m
 
 
 def test_fmu_ports_are_on_the_tower(tmp_path):
-    assembly = check_study(write_deck(tmp_path, **OBLIQUE))
-    found = linearise(assembly, inputs=("tower_force",), points={"top": (14.43, 25, 87.6)})
+    operating_points = check_study(write_deck(tmp_path, **OBLIQUE))
+    found = linearise(operating_points, inputs=("tower_force",), points={"top": (14.43, 25, 87.6)})
     (space,), equations, point = found.spaces, found.reduction.equations, found.point
     ports = force_ports(equations, point.structure, point.turbine_channels, found.groups, [])
     force = list(ports[1].acts.values())
@@ -78,7 +78,7 @@ def test_period_with_infinite_frequency_added_mass(tmp_path):
         radiation_damping=0 * hydro.radiation_damping,
         added_mass_zero=constant,
     )
-    modes = as_assembly(replace(model, hydro=hydro, dampers=(damper,))).points[0].modes
+    modes = as_operating_points(replace(model, hydro=hydro, dampers=(damper,))).points[0].modes
     assert modes.frequency_infinite == pytest.approx(modes.frequency, rel=1e-6)
 
 

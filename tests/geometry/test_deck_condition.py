@@ -12,7 +12,7 @@ import fowtio
 from fowtio.analysis.load_case_points import assemble_model
 from fowtio.formats.deck.deck import read_deck
 from fowtio.openfast.turbsim import turbsim_input
-from fowtio.results.checks import assembly_alerts
+from fowtio.results.checks import operating_point_alerts
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.from_deck import write_deck_study
 from fowtio.study.study_file import load
@@ -120,7 +120,9 @@ def test_an_unreadable_wind_concerns_only_the_load_case_of_the_deck(tmp_path):
     model = fowtio.build(path)
     for name, expected in (("deck", True), ("own", False)):
         points = assemble_model(model, [replace(model.cases[0], name=name)], fowtio.Settings())
-        assert ("deck_condition" in [alert.code for alert in assembly_alerts(points)]) is expected
+        assert (
+            "deck_condition" in [alert.code for alert in operating_point_alerts(points)]
+        ) is expected
 
 
 @pytest.mark.parametrize(

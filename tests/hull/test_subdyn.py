@@ -11,7 +11,7 @@ from scipy.linalg import eigh
 
 import fowtio
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.deck.account.entries import account
+from fowtio.formats.deck.coverage.entries import input_coverage
 from fowtio.formats.deck.subdyn import read_subdyn
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.recording import recording
@@ -105,7 +105,7 @@ def test_the_headings_of_the_tables_have_no_effect(tmp_path, rename):
     text = re.sub(r"(?<= - rows\n).*", lambda match: " ".join(rename(match[0].split())), text)
     with recording() as record:
         assert clamped_hertz(read(tmp_path, text).hull) == pytest.approx(expected)
-    entries = account("subdyn", tmp_path / "SubDyn.dat", record)
+    entries = input_coverage("subdyn", tmp_path / "SubDyn.dat", record)
     assert [entry for entry in entries if entry.state not in ("used", "no effect")] == []
 
 

@@ -68,7 +68,7 @@ class Descriptions:
         return path
 
     def answer(self, inputs):
-        (result,) = fowtio.analyse(fowtio.build(self.study(inputs))).loads
+        (result,) = fowtio.analyse(fowtio.build(self.study(inputs))).case_results
         modes, statistics = result.point.modes, result.statistics
         periods = dict(zip(modes.names, 2 * np.pi / modes.frequency, strict=True))
         return periods, {name: statistics.std[statistics.names.index(name)] for name in CHANNELS}

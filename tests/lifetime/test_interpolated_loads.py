@@ -181,7 +181,9 @@ def test_a_long_table_has_the_dels_and_the_extremes_of_all_its_rows(oc4, monkeyp
     assert found.coverage == pytest.approx(exact.coverage)
     for name in ("TwrBsMxyt", "T[1]", "T[2]"):
         k = exact.design.channels.index(name)
-        assert found.design.equivalent[k] == pytest.approx(exact.design.equivalent[k], rel=0.03)
+        assert found.design.equivalent_range[k] == pytest.approx(
+            exact.design.equivalent_range[k], rel=0.03
+        )
         assert found.design.extreme[:, k] == pytest.approx(exact.design.extreme[:, k], rel=1e-3)
     document = fatigue_document(found)
     assert document.data["interpolation"]["rows"] == 41

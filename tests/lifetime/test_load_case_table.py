@@ -69,9 +69,11 @@ def linear(oc4_folder):
 
 def test_equivalent_loads_of_the_life_weigh_the_hours(study):
     k = study.loads.statistics.index("TwrBsMyt")
-    hours, ranges = np.array([6570, 2190]), study.loads.statistics.equivalent[:2, k]
+    hours, ranges = np.array([6570, 2190]), study.loads.statistics.equivalent_range[:2, k]
     assert study.design.exponent[k] == 4
-    assert study.design.equivalent[k] == pytest.approx(np.average(ranges**4, weights=hours) ** 0.25)
+    assert study.design.equivalent_range[k] == pytest.approx(
+        np.average(ranges**4, weights=hours) ** 0.25
+    )
     assert study.design.damage_fraction[:, k].sum() == pytest.approx(1)
     assert study.design.damage_fraction[2:, k].sum() == 0
 
@@ -126,9 +128,11 @@ def test_dirlik_in_the_settings_applies_to_dels_and_damage(linear, study):
     assert found.settings.method == "dirlik"
     assert found.tower.total == pytest.approx(counted.tower.total)
     k, other = found.design.channels.index("TwrBsMyt"), counted.loads.statistics
-    assert found.design.equivalent[k] != pytest.approx(counted.design.equivalent[k], rel=1e-3)
-    assert found.design.equivalent[k] == pytest.approx(
-        other.equivalent[0, k] / other.range_factor[0, k]
+    assert found.design.equivalent_range[k] != pytest.approx(
+        counted.design.equivalent_range[k], rel=1e-3
+    )
+    assert found.design.equivalent_range[k] == pytest.approx(
+        other.equivalent_range[0, k] / other.range_factor[0, k]
     )
 
 
@@ -142,7 +146,9 @@ def test_histories_have_the_periodic_loads_and_the_dels_of_the_analysis(study):
     assert kurtosis(data[:, 0], fisher=False) < 2
     # the sampling errors of 20 minutes: about 0.1 σ for the mean and 4 % for a DEL
     assert (abs(data.mean(axis=0) - found.mean) < 0.2 * found.std).all()
-    assert rainflow_del([data], 0.04, found.exponent) == pytest.approx(found.equivalent, rel=0.08)
+    assert rainflow_del([data], 0.04, found.exponent) == pytest.approx(
+        found.equivalent_range, rel=0.08
+    )
 
 
 def test_states_for_fatigue_only_have_no_extremes(study):

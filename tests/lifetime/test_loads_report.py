@@ -11,7 +11,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.locked_rotors import locked_rotors
-from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.errors import CaseError, ModelError
 from fowtio.events import event_case
 from fowtio.lifetime.design_cases import BinWidths, site_load_cases
@@ -117,7 +117,7 @@ def test_tendons_carry_the_buoyancy_of_the_tide(oc4_folder):
     mean = fowtio.LoadCase(name="mean", wind_speed=0.0, turbulence=None, sea=still)
     results = fowtio.analyse(model, [mean, replace(mean, name="high", water_level=2.0)])
     assert "balance" not in [alert.code for alert in results.alerts]
-    low, high = results.loads
+    low, high = results.case_results
     waterplane = model.hydro.hydrostatic_stiffness[2, 2]
     tendons = (model.mooring.axial_stiffness / model.mooring.length).sum()
     added = (high.mooring.fairlead_tension - low.mooring.fairlead_tension).sum()
@@ -149,7 +149,7 @@ def test_the_report_has_the_checksums_of_its_tables(cli, oc4_folder, tmp_path):
 def test_the_covariance_agrees_with_the_spectra(oc4_folder):
     """The spectral moments have single precision."""
     case = fowtio.LoadCase(name="a", wind_speed=11.0, turbulence="B", sea=SEA)
-    (result,) = fowtio.analyse(fowtio.build(oc4_folder / "oc4.fowt"), [case]).loads
+    (result,) = fowtio.analyse(fowtio.build(oc4_folder / "oc4.fowt"), [case]).case_results
     names = ["TwrBsMxt", "TwrBsMyt"]
     covariance = channel_covariance(result.point.outputs.select(names), result.response)
     assert covariance == pytest.approx(
@@ -231,7 +231,7 @@ def test_an_unknown_azimuth_has_the_rows_of_its_worst_position(operating):
     parked = fowtio.Parked(yaw_error=np.radians(8))
     storm = fowtio.LoadCase(name="any", wind_speed=42, turbulence=0.11, sea=SEA, parked=parked)
     unknown = fowtio.fatigue_study(operating, cases=[storm])
-    (point,) = operating_points(unknown.loads.model, [storm], operating.settings)
+    (point,) = solve_operating_points(unknown.loads.model, [storm], operating.settings)
     azimuths = locked_rotors(point)[0].azimuth + np.radians(np.arange(0, 360, 30))
     cases = [replace(storm, name=f"{a:.2f}", parked=replace(parked, azimuth=a)) for a in azimuths]
     first, second = (

@@ -158,14 +158,14 @@ def test_damage_on_a_t_n_curve_is_that_of_the_del(taut_study):
     rope = next(each for each in taut_study.lines if each.line.name == "5")
     cycles = 25 * SECONDS_PER_YEAR * taut_study.loads.probability[0]
     for end, name in ((0, "T_a[5]"), (-1, "T[5]")):
-        damage = cycles * (channel(taut_study, name).equivalent / 8e6) ** 4 / 1000
+        damage = cycles * (channel(taut_study, name).equivalent_range / 8e6) ** 4 / 1000
         assert rope.damage.total[end] == pytest.approx(damage, rel=1e-6)
 
 
 def test_damage_is_continuous_along_a_leg(taut_study):
     """Ends and elements are computed in different ways; 2 % in the range is 8 % in the damage."""
     for each in taut_study.lines[3:6]:
-        ranges = each.damage.equivalent
+        ranges = each.damage.equivalent_range
         assert len(ranges) > 10
         assert ranges[[1, -2]] == pytest.approx(ranges[[0, -1]], rel=0.02)
 

@@ -62,8 +62,8 @@ def test_headlines_have_the_symmetry_of_the_floater(loads, results):
     designs = [design_loads(loads.take(lambda s, one=one: s is one)) for one in loads.cases]
     for values in (
         [design.extreme[0, vectors] for design in designs],
-        [design.equivalent[vectors] for design in designs],
-        [row[1:] for row in summary(results.loads).rows],
+        [design.equivalent_range[vectors] for design in designs],
+        [row[1:] for row in summary(results.case_results).rows],
     ):
         np.testing.assert_allclose(values[1:], [values[0]] * 2, rtol=0.02)
 
@@ -72,7 +72,7 @@ def test_five_directions_give_the_maximum_of_all(results):
     """Against 360 projections, each with its own skewness and kurtosis; without harmonics."""
     item, angles = results[1], np.radians(np.arange(360))
     rows = np.stack([np.cos(angles), np.sin(angles)], axis=1)
-    found = statistics(item.point.outputs, item.response, 3600.0, rotor=item.rotor, counted=False)
+    found = statistics(item.point.outputs, item.response, 3600.0, rotor=item.rotor, rainflow=False)
     for name, pair in COMPONENTS.items():
         outputs = join_outputs([combined(item.point.outputs, pair, row) for row in rows])
         m0, _, m2, _ = channel_moments(outputs, item.response).T
@@ -96,10 +96,10 @@ def test_damage_accumulates_at_fixed_points_of_the_section(loads):
     cross = np.einsum("si,sj,m->smij", axes, axes, loads.statistics.moments[0, k])
     factors = {BASE_MOMENT: np.full((3, 4), loads.statistics.range_factor[0, k])}
     uniaxial = replace(loads.statistics, cross_moments={BASE_MOMENT: cross}, vector_factors=factors)
-    found = design_loads(replace(loads, statistics=uniaxial)).equivalent[
+    found = design_loads(replace(loads, statistics=uniaxial)).equivalent_range[
         loads.statistics.index(BASE_MOMENT)
     ]
-    assert found == pytest.approx((3 / 8) ** 0.25 * loads.statistics.equivalent[0, k])
+    assert found == pytest.approx((3 / 8) ** 0.25 * loads.statistics.equivalent_range[0, k])
 
 
 def test_a_diagonal_offset_raises_the_alert(loads, results):
@@ -124,12 +124,16 @@ def test_harmonics_reach_resultants_and_lifetime_loads(results, loads):
     k = found.index(BASE_MOMENT)
     expected = size / np.sqrt(2), 2 * size * (3 * speed / (2 * np.pi)) ** 0.25, size
     # the random part is 1e-4 of the sine
-    assert (found.std[k], found.equivalent[k], found.maximum[k]) == pytest.approx(expected, 1e-3)
+    assert (found.std[k], found.equivalent_range[k], found.maximum[k]) == pytest.approx(
+        expected, 1e-3
+    )
     table = replace(loads, cases=loads.cases[:1], statistics=stack([found]))
-    assert design_loads(table).equivalent == pytest.approx(found.equivalent, rel=1e-5)  # float32
+    assert design_loads(table).equivalent_range == pytest.approx(
+        found.equivalent_range, rel=1e-5
+    )  # float32
     tower = tower_fatigue(table, FatigueSettings())
     seconds = table.probability[0] * tower.damage.years * SECONDS_PER_YEAR
-    at_1_hz = tower.damage.equivalent.max() * (tower.damage.cycles / seconds) ** (1 / 3)
+    at_1_hz = tower.damage.equivalent_range.max() * (tower.damage.cycles / seconds) ** (1 / 3)
     # Curve D has the slope 3, for which Rayleigh ranges scaled at the slope 4 are 7.5 % low.
     exact = 2 * size * (3 * speed / (2 * np.pi)) ** (1 / 3) / tower.section.modulus
     assert at_1_hz / exact == pytest.approx(0.925, abs=0.002)

@@ -1,4 +1,4 @@
-"""Load cases in pieces: failed rows, progress, resumption, processes and clusters."""
+"""Load cases in tasks: failed rows, progress, resumption, processes and clusters."""
 
 import json
 import os
@@ -59,14 +59,14 @@ def model(oc4_folder):
 
 @pytest.fixture(scope="module")
 def stored(model, tmp_path_factory):
-    work = Work(folder=tmp_path_factory.mktemp("pieces"))
+    work = Work(folder=tmp_path_factory.mktemp("tasks"))
     return work, solve_rows(model, CASES, SETTINGS, (), work)
 
 
-def test_only_missing_pieces_are_solved_again(model, stored, monkeypatch):
+def test_only_missing_tasks_are_solved_again(model, stored, monkeypatch):
     (work, rows), solved, messages = stored, [], []
-    solve = streaming._solve_piece
-    monkeypatch.setattr(streaming, "_solve_piece", lambda *a: solved.append(a) or solve(*a))
+    solve = streaming._solve_task
+    monkeypatch.setattr(streaming, "_solve_task", lambda *a: solved.append(a) or solve(*a))
     first, _ = sorted(work.folder.iterdir(), key=lambda file: file.stat().st_size)
     first.write_bytes(b"PK")
     with pytest.raises(FormatError, match="Remove it"):
@@ -78,9 +78,9 @@ def test_only_missing_pieces_are_solved_again(model, stored, monkeypatch):
     assert messages[0] == "[#############       ] 2 of 3 load cases"
 
 
-def test_other_input_does_not_reuse_a_piece(model, stored, monkeypatch):
+def test_other_input_does_not_reuse_a_task(model, stored, monkeypatch):
     def files(*arguments):
-        def run(function, pieces, files, *rest):
+        def run(function, tasks, files, *rest):
             raise LookupError(files)
 
         with pytest.raises(LookupError) as stop:
@@ -109,10 +109,10 @@ def test_other_input_does_not_reuse_a_piece(model, stored, monkeypatch):
 def test_a_row_that_fails_leaves_the_others_of_its_batch(model, stored, monkeypatch):
     results = streaming.iter_results
 
-    def failing(assembly, observe):
-        if any(case.name == "a" for case in assembly.cases):
+    def failing(operating_points, observe):
+        if any(case.name == "a" for case in operating_points.cases):
             raise ModelError("does not converge")
-        return results(assembly, observe)
+        return results(operating_points, observe)
 
     monkeypatch.setattr(streaming, "iter_results", failing)
     table = load_table(model, CASES[::2], SETTINGS)

@@ -106,7 +106,7 @@ def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, c
         for result in results
     }
     lifetime = fowtio.fatigue_study(exported, cases=study.cases[1:])
-    dels = dict(zip(lifetime.design.channels, lifetime.design.equivalent, strict=True))
+    dels = dict(zip(lifetime.design.channels, lifetime.design.equivalent_range, strict=True))
     expected["damage"] = lifetime.tower.total.max()
     expected["equivalent_moment"] = dels["TwrBsMxyt"]
     expected["equivalent_tension"] = max(v for n, v in dels.items() if n.startswith("T["))
@@ -124,7 +124,7 @@ def test_a_design_in_a_batch_equals_the_design_alone(case, line_dynamics):
     models = [model.design(design).model for design in DESIGNS]
     for result in analyse_designs(models, case, model.settings):
         alone = fowtio.analyse(result.model, [case], model.settings)[0].all_statistics
-        for kind in ("mean", "std", "equivalent", "maximum", "minimum"):
+        for kind in ("mean", "std", "equivalent_range", "maximum", "minimum"):
             # The tolerance of the iteration is 1e-4 of the response, also where a mean vanishes.
             found, expected = getattr(result.all_statistics, kind), getattr(alone, kind)
             assert (abs(found - expected) <= 1e-4 * np.fmax(abs(expected), alone.std) + 1e-9).all()

@@ -26,13 +26,15 @@ def test_turbulence_over_blades_is_that_of_openfast(oc4_folder, monkeypatch):
     """Nothing is fitted."""
     monkeypatch.setattr("model.loads.fatigue.BLADE_EXPONENT", 4.0)  # that of the references
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))
-    for item in solve_cases(model).loads:
+    for item in solve_cases(model).case_results:
         k = item.channels.index("RootMyb1")
         mean, std, equivalent, thrust = _OPENFAST[item.case.name]
         stronger = item.rotor.signals.std[..., ROTOR_SIGNALS.index("rotor_thrust")] / 1e3 / thrust
         assert item.statistics.mean[k] / 1e6 == pytest.approx(mean, rel=0.05)
         assert item.statistics.std[k] / 1e6 / stronger == pytest.approx(std, rel=0.10)
-        assert item.statistics.equivalent[k] / 1e6 / stronger == pytest.approx(equivalent, rel=0.10)
+        assert item.statistics.equivalent_range[k] / 1e6 / stronger == pytest.approx(
+            equivalent, rel=0.10
+        )
 
 
 def test_the_weight_of_the_turning_blade_is_not_of_waves(oc4_folder):

@@ -79,7 +79,7 @@ def test_waves_with_a_current_and_no_wind_converge(trial):
     ]
     head = ["--- FOWTIO STUDY FILE ---", "Current", "input/oc4.fst Deck", "---", "15 NStates"]
     study.write_text("\n".join([*head, "Name Hs Tp Current", "(-) (m) (s) (m/s)", *rows, "END"]))
-    assert len(fowtio.run_study(study).loads) == len(rows)
+    assert len(fowtio.run_study(study).case_results) == len(rows)
 
 
 def test_in_between_against_sampling():

@@ -10,7 +10,12 @@ from model.dynamics.excitation import input_spectra
 from model.dynamics.force import ConstantMatrices
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
-from model.loads.channels import channel_response, channel_rows, linear_outputs, response_spectra
+from model.loads.channels import (
+    channel_output_matrix,
+    channel_response,
+    linear_outputs,
+    response_spectra,
+)
 from model.mooring.system import mooring_state
 from model.system.response import solve
 from model.turbine.structure.interface import MatrixTurbine
@@ -227,7 +232,7 @@ def test_incoherent_spectra_are_quadratic_forms(oc4_loads):
     x = np.random.default_rng(1).normal(size=(len(item.omega), len(item.response.dofs), 2))
     x = x.view(complex)
     response = replace(item.response, incoherent=x @ x.conj().swapaxes(1, 2))
-    expected = np.abs(channel_rows(item.point.outputs, response) @ x)[..., 0] ** 2
+    expected = np.abs(channel_output_matrix(item.point.outputs, response) @ x)[..., 0] ** 2
     found = channel_response(item.point.outputs, response).incoherent
     np.testing.assert_allclose(found, expected, rtol=1e-8)  # rounding, where terms cancel
 

@@ -8,7 +8,7 @@ import scipy
 
 import fowtio
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.results.checks.equilibrium import _rotor_damping
@@ -278,7 +278,7 @@ def test_blades_vibrate_edgewise_where_openfast_has_them_vibrate(
         turbulence=0.11,
         parked=Parked(yaw_error=np.radians(error), azimuth=azimuth),
     )
-    point = operating_points(model, [case], Settings())[0]
+    point = solve_operating_points(model, [case], Settings())[0]
     assert bool(list(_rotor_damping(model, point))) == vibrates
 
 
@@ -290,7 +290,7 @@ def test_a_rotor_that_faces_away_from_the_wind_does_not_operate(oc4_folder, erro
         name="a", sea=calm, wind_speed=6.0, turbulence=None, yaw_error=np.radians(error)
     )
     with pytest.raises(ModelError, match="set Turbine to parked or idling"):
-        operating_points(model, [case], Settings())
+        solve_operating_points(model, [case], Settings())
 
 
 def test_a_runaway_rotor_is_not_blamed_on_the_moorings(oc4_folder):
@@ -298,4 +298,4 @@ def test_a_runaway_rotor_is_not_blamed_on_the_moorings(oc4_folder):
     free, calm = Parked(blade_pitch=0.0, idling=True), SeaState(kind="still")
     case = LoadCase(name="a", sea=calm, wind_speed=25.0, turbulence=0.11, parked=free)
     with pytest.raises(ModelError, match=r"^25 m/s, idling.*does not converge"):
-        operating_points(model, [case], Settings())
+        solve_operating_points(model, [case], Settings())

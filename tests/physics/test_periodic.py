@@ -8,7 +8,7 @@ from model.frequencies import integration_weights
 from model.loads.extremes import expected_deviations, upcrossing_rate
 from model.loads.fatigue import stress_moments
 from model.loads.periodic import Harmonics, added_extremes
-from model.loads.synthesis import counted_del
+from model.loads.synthesis import synthesised_del
 from model.turbine.control.cycles import record_damage
 from validation.tools.gaussian import gaussian_histories
 
@@ -55,7 +55,7 @@ def deviations(spectrum, periodic, duration=600.0):
 @pytest.mark.parametrize("speed", [1e-6, 0.9, SPEED])
 def test_a_sine_has_one_range_per_cycle(m, speed):
     periodic = harmonics({3: 2j}, speed)
-    found = counted_del(0 * WIDE[None], OMEGA, m, periodic)
+    found = synthesised_del(0 * WIDE[None], OMEGA, m, periodic)
     # parabolic peaks of 20 or more samples per cycle
     assert found == pytest.approx(4 * (3 * speed / (2 * np.pi)) ** (1 / m), rel=3e-4)
     assert deviations(0 * WIDE, periodic)[1] == pytest.approx(2.0, rel=3e-4)
@@ -64,7 +64,7 @@ def test_a_sine_has_one_range_per_cycle(m, speed):
 @pytest.mark.parametrize("m", [4, 10])
 @pytest.mark.parametrize("amplitude", [0.0, 1.0, 5.0])
 def test_a_sine_in_narrow_band_noise_has_the_moments_of_rice(m, amplitude):
-    found = counted_del(peak(SPEED, 0.02, 1.0)[None], OMEGA, m, harmonics({1: amplitude}))
+    found = synthesised_del(peak(SPEED, 0.02, 1.0)[None], OMEGA, m, harmonics({1: amplitude}))
     moment = 8 ** (m / 2) * gamma(1 + m / 2) * hyp1f1(-m / 2, 1, -(amplitude**2) / 2)
     # a range joins two peaks of an envelope that changes within half a cycle
     assert found == pytest.approx((moment * SPEED / (2 * np.pi)) ** (1 / m), rel=0.01)
@@ -78,7 +78,9 @@ def test_del_and_extremes_are_those_of_a_long_record(name):
     counted = (record_damage(record[None], m)[0] / 72000.0) ** (1 / m)
     # twice the root-mean-square error over the spectra of the scorecard: 1.1 % and 1.7 %
     tolerance = 0.022 if m == 4 else 0.034
-    assert counted_del(spectrum[None], OMEGA, m, periodic) == pytest.approx(counted, rel=tolerance)
+    assert synthesised_del(spectrum[None], OMEGA, m, periodic) == pytest.approx(
+        counted, rel=tolerance
+    )
     pieces = record.reshape(120, -1)
     expected = pieces.max(axis=1).mean(), -pieces.min(axis=1).mean()
     # Upcrossings of a wide spectrum cluster, so maxima are up to 3 % high; 2 % is sampling error.
@@ -89,14 +91,14 @@ def test_del_and_extremes_are_those_of_a_long_record(name):
 @pytest.mark.parametrize("speed", [0.0, 1e-12])
 def test_a_resting_rotor_does_no_damage_and_covers_all_azimuths(speed):
     periodic = harmonics({1: 2.0, 2: 0.5}, speed)
-    found = counted_del(WIDE[None], OMEGA, 4, periodic)
-    assert found == pytest.approx(counted_del(WIDE[None], OMEGA, 4), rel=3e-3)  # speed^(1/4)
+    found = synthesised_del(WIDE[None], OMEGA, 4, periodic)
+    assert found == pytest.approx(synthesised_del(WIDE[None], OMEGA, 4), rel=3e-3)  # speed^(1/4)
     assert deviations(WIDE, periodic)[1] == pytest.approx([2.5, 1.5])  # at 0 and 180 degrees
     assert periodic.moments.any() == (speed > 0)
 
 
 def test_the_del_is_continuous_in_the_rotor_speed():
     speeds = np.geomspace(0.5, 1.0, 200)  # the revolutions in the record double once
-    found = [counted_del(WIDE[None], OMEGA, 4, harmonics({3: 1.0}, s))[0] for s in speeds]
+    found = [synthesised_del(WIDE[None], OMEGA, 4, harmonics({3: 1.0}, s))[0] for s in speeds]
     # a sine changes by 0.09 % per step; two records differ by about 1 %
     assert np.abs(np.diff(np.log(found))).max() < 0.003

@@ -54,7 +54,7 @@ def test_equivalent_range_of_a_narrow_band():
     m, rate = np.array([4.0, 10.0]), 0.5 / (2 * np.pi)
     exact = (rate * (2 * np.sqrt(2) * 2.0) ** m * gamma(1 + m / 2)) ** (1 / m)
     # Dirlik's part of small ranges vanishes with the bandwidth, here 0.4 %
-    assert found.equivalent == pytest.approx(exact, rel=5e-3)
+    assert found.equivalent_range == pytest.approx(exact, rel=5e-3)
 
 
 def test_published_peak_factor():

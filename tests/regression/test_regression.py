@@ -25,8 +25,13 @@ TOLERANCE = 0.002  # the iterations end at slightly different values on other pr
 
 
 def table(statistics) -> pd.DataFrame:
-    names = ("mean", "std", "equivalent", "maximum", "minimum")
-    columns = {name: getattr(statistics, name) for name in names}
+    columns = {
+        "mean": statistics.mean,
+        "std": statistics.std,
+        "equivalent": statistics.equivalent_range,
+        "maximum": statistics.maximum,
+        "minimum": statistics.minimum,
+    }
     return pd.DataFrame(columns, pd.Index(statistics.names, name="channel"))
 
 

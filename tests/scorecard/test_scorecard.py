@@ -18,7 +18,7 @@ from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.timeseries import TimeSeries
-from fowtio.study.forms.writing import form_text
+from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, load
 from validation.tools.scorecard import draw, references, report, score, simulate
 from validation.tools.scorecard.tables import peak_score
@@ -186,7 +186,7 @@ def test_a_reference_is_made_with_openfast(tmp_path, monkeypatch):
     deck, study = tmp_path / "input/iti.fst", tmp_path / score.STUDY
     deck.write_text(set_values(deck.read_text(), {"DT": "0.1"}))
     row = {"name": "sea", "significant_height": 1.0, "peak_period": 14.0}
-    study.write_text(form_text(STUDY_FILE, "Barge", {"deck": deck, "cases": [row]}))
+    study.write_text(text_by_schema(STUDY_FILE, "Barge", {"deck": deck, "cases": [row]}))
     plan = simulate.reference_plan
     monkeypatch.setattr(simulate, "reference_plan", lambda *a: replace(plan(*a), duration=600.0))
     case = load(study)

@@ -78,7 +78,9 @@ def test_regular_wave_at_the_heave_resonance(oc4):
     assert statistic(results, "PtfmHeave") == pytest.approx(expected[0], rel=0.01)
     heave, amplitude = results[0].statistics.select(["PtfmHeave"]), 2**0.5 * expected[0]
     assert heave.extreme == pytest.approx(amplitude, rel=0.01)
-    assert heave.equivalent == pytest.approx(2 * amplitude / 17 ** (1 / heave.exponent), rel=0.01)
+    assert heave.equivalent_range == pytest.approx(
+        2 * amplitude / 17 ** (1 / heave.exponent), rel=0.01
+    )
     assert "regular_wave" not in warnings(results)
 
 

@@ -11,9 +11,9 @@ import fowtio
 from fowtio.analysis.load_case import Operation
 from fowtio.cli.inspection import inspection_document
 from fowtio.errors import CaseError, FormatError, FowtioError
-from fowtio.study.forms.writing import form_text
 from fowtio.study.load_case_table import Conditions, read_load_cases
 from fowtio.study.load_cases import Parked, load_case_row
+from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE
 from model.environment.sea import moments, wave_spectrum
 
@@ -241,7 +241,7 @@ def test_a_blade_pitch_in_calm_air_is_read_and_written(tmp_path, oc4_folder, cel
     (case,) = read(tmp_path, f"WindSpeed,Hs,Tp,Turbine,BladePitch,YawError\n0,6,11,{cells}\n")
     assert case.parked == parked
     values = {"deck": oc4_folder / "input" / "oc4.fst", "cases": [load_case_row(case)]}
-    (tmp_path / "a.fowt").write_text(form_text(STUDY_FILE, "Calm", values))
+    (tmp_path / "a.fowt").write_text(text_by_schema(STUDY_FILE, "Calm", values))
     assert fowtio.load(tmp_path / "a.fowt").cases[0].parked == parked
 
 
@@ -256,7 +256,9 @@ def test_a_heading_of_zero_is_not_replaced_by_that_of_the_deck(tmp_path, oc4_fol
     folder = shutil.copytree(oc4_folder / "input", tmp_path / "input")
     row = {"name": "a", "spectrum": "deck", "heading": 0.0}
     study = tmp_path / "a.fowt"
-    study.write_text(form_text(STUDY_FILE, "Sea", {"deck": folder / "oc4.fst", "cases": [row]}))
+    study.write_text(
+        text_by_schema(STUDY_FILE, "Sea", {"deck": folder / "oc4.fst", "cases": [row]})
+    )
     assert fowtio.load(study).cases[0].sea.heading == 0
     sea = folder / "SeaState.dat"
     sea.write_text(re.sub(r"(?m)^ *\S+ +WaveDir ", "30 WaveDir ", sea.read_text()))

@@ -109,7 +109,7 @@ def test_headline_table_json_and_exit_status_agree(results, frame, factor, rows,
     data = frame[["PtfmHeave", "T[2]"]].iloc[:rows].copy()
     data["T[2]"] += (factor - 1) * data["T[2]"].mean()
     comparison = fowtio.validate(results, SEA, series=data)
-    found = StudyValidation(assembly=results, comparisons=(comparison,))
+    found = StudyValidation(operating_points=results, comparisons=(comparison,))
     document, (table,) = validation_document(found), comparison.tables
     keys, headline = plain(document), document.cover.verdicts[0]
     assert (keys["verdict"], keys["passed"]) == (verdict, passed)
@@ -180,7 +180,7 @@ def test_tables_of_raos_and_spectra_at_model_scale(results, tmp_path):
     found = fowtio.validate(results, reference, series=tmp_path / "table.csv")
     assert [c.quantity for c in found.checks] == ["rao", "std", "std", "equivalent"]
     assert [c.error for c in found.checks] == pytest.approx([0.2, -0.2, 0, 0], abs=1e-3)
-    document = validation_document(StudyValidation(assembly=results, comparisons=(found,)))
+    document = validation_document(StudyValidation(operating_points=results, comparisons=(found,)))
     assert (plain(document)["verdict"], len(list(document.drawings()))) == ("fail", 1)
     with pytest.raises(ModelError, match="FroudeScale"):
         fowtio.validate(results, SEA, series=table)

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.load_case_points import as_assembly
+from fowtio.analysis.load_case_points import as_operating_points
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.series.channels import ChannelName, find_channel
 from fowtio.formats.timeseries import TimeSeries
@@ -34,7 +34,7 @@ SI = {"deg": np.pi / 180, "kN": 1e3, "kN-m": 1e3}
 @pytest.fixture(scope="module")
 def oc4(oc4):
     """With linear drag: what follows the waves is then all of the response."""
-    return as_assembly(oc4.model.with_value("options.drag_model", "relative"))
+    return as_operating_points(oc4.model.with_value("options.drag_model", "relative"))
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -398,6 +398,8 @@ def test_the_prediction_is_that_of_analyse_and_follows_the_raos(oc4, good):
     expected = results[0].statistics.select([c.name for c in found.channels])
     for name in ("mean", "std", "equivalent", "maximum", "minimum"):
         predicted = [getattr(c.prediction, name) for c in found.channels]
-        assert predicted == pytest.approx(getattr(expected, name))
+        assert predicted == pytest.approx(
+            getattr(expected, "equivalent_range" if name == "equivalent" else name)
+        )
     assert [t.name for t in found.tables[:2]] == ["validation_rao", "validation_prediction"]
     assert found.replay.from_reference == ("the wave spectrum",)

@@ -139,7 +139,7 @@ def test_damping_of_decays(decays, k):
 def written(oc4, oc4_validation, wind, steady, decays, tmp_path_factory):
     folder = tmp_path_factory.mktemp("validation") / "out"
     study = StudyValidation(
-        assembly=oc4, comparisons=(oc4_validation, wind, steady), decays=tuple(decays)
+        operating_points=oc4, comparisons=(oc4_validation, wind, steady), decays=tuple(decays)
     )
     return folder, write_document(validation_document(study), folder, images=True).files
 
@@ -320,5 +320,7 @@ def test_a_figure_says_why_an_rao_is_not_evaluated(oc4):
 
 
 def test_a_report_without_decay_tests_does_not_announce_them(oc4, steady):
-    document = validation_document(StudyValidation(assembly=oc4, comparisons=(steady,), decays=()))
+    document = validation_document(
+        StudyValidation(operating_points=oc4, comparisons=(steady,), decays=())
+    )
     assert not re.search(r"</span>[^<]*[Dd]ecay|Errors of the decay", to_html(document, {}, {}))

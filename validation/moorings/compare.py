@@ -101,7 +101,7 @@ def errors(name):
     """
     reference, result = json.loads((FOLDER / "reference.json").read_text())[name], prediction(name)
     found = result.statistics.select([f"T[{k}]" for k in reference])
-    tension = np.array([found.mean, found.std, found.equivalent])
+    tension = np.array([found.mean, found.std, found.equivalent_range])
     cables = [cable for cable in result.cables if str(cable.line + 1) in reference]
     out = {}
     if cables:

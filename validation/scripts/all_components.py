@@ -103,7 +103,7 @@ def run_against_simulate(name: str, duration: float = 3600.0) -> pd.DataFrame:
     result = fowtio.analyse(fowtio.build(study), study.cases)[0]
     series = simulate_channels(result, Realisation(count=round(duration / STEP), step=STEP))
     spectral = result.statistics.select(CHANNELS)
-    columns = {"mean": spectral.mean, "std": spectral.std, "del": spectral.equivalent}
+    columns = {"mean": spectral.mean, "std": spectral.std, "del": spectral.equivalent_range}
     return errors(pd.DataFrame(columns, CHANNELS), statistics_of(pd.DataFrame(series)))
 
 

@@ -21,7 +21,7 @@ from scipy.optimize import linear_sum_assignment
 
 import fowtio
 from fowtio.analysis.load_case import LoadCase, Operation
-from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.analysis.turbine.aeroelastic import aeroelastic_turbine
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.held import held_point
@@ -249,7 +249,7 @@ def harmonics(*, unsteady: bool) -> pd.DataFrame:
         wind_heading=heading,
         yaw_error=heading,
     )
-    point = operating_points(model, [case], Settings())[0]
+    point = solve_operating_points(model, [case], Settings())[0]
     omega = (float(given.rotor_speed) * np.arange(1, 21)[:, None] + [-1e-4, 0, 1e-4]).ravel()
     response = solve(point.system, point.mean, point.excitation(omega, case.seas), drag="none")
     ours = np.column_stack([point.outputs.mean, point.rotating(response).periodic.amplitude])

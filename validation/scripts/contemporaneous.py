@@ -64,7 +64,9 @@ def errors(result: LoadCaseResult) -> dict[str, dict[str, float]]:
 def main() -> None:
     """Print the errors in per cent."""
     model = fowtio.build(DECK).with_value("options.extras.all_components", True)
-    for result in fowtio.analyse(model, CASES, replace(model.settings, duration=DURATION)).loads:
+    for result in fowtio.analyse(
+        model, CASES, replace(model.settings, duration=DURATION)
+    ).case_results:
         for section, by_channel in errors(result).items():
             listed = ", ".join(f"{name} {100 * error:.1f}" for name, error in by_channel.items())
             print(f"{result.case.name}, {section.lower()}: {listed}", flush=True)

@@ -29,7 +29,7 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
 from fowtio.study.study_file import Study
-from fowtio.validation.reference.counting import counted
+from fowtio.validation.reference.counting import sample_statistics
 from model.turbine.aero.performance import rotor_performance
 from model.turbine.control.simulation import ControlledRotor
 from model.turbine.control.tuning import GenericTuning
@@ -186,10 +186,10 @@ def tuned(folder: str, *targets: str) -> pd.DataFrame:
     for label, trial in {"before": tuning.before, "after": tuning.after}.items():
         records = _openfast(study, Path(folder, label), plan, partial(_set_gains, trial.gains))
         for (name, table), predicted in zip(records.items(), trial.statistics, strict=True):
-            moment = counted(table[["TwrBsMyt"]].to_numpy(), plan.step, ["TwrBsMyt"])
+            moment = sample_statistics(table[["TwrBsMyt"]].to_numpy(), plan.step, ["TwrBsMyt"])
             rows[name, label] = {
                 "DEL, fowtio [MN m]": predicted["TwrBsMyt"].equivalent_range / 1e6,
-                "OpenFAST [MN m]": moment.equivalent[0] / 1e3,
+                "OpenFAST [MN m]": moment.equivalent_range[0] / 1e3,
                 "maximum speed, fowtio [rpm]": predicted["RotSpeed"].expected_maximum * 30 / np.pi,
                 "OpenFAST [rpm]": table["RotSpeed"].max(),
                 "σ of its 10 min maxima": np.std(

@@ -128,20 +128,20 @@ def check_database(
     database = read_database(path)
     plan = plan_between(database_plan(path))
     sizes = random_sizes(database, hulls, seed)
-    # A piece is a hull, a water depth, and the number of frequencies at which the depth matters.
-    pieces: list[tuple] = [(size, np.inf, None) for size in sizes]
+    # A task is a hull, a water depth, and the number of frequencies at which the depth matters.
+    tasks: list[tuple] = [(size, np.inf, None) for size in sizes]
     if np.isfinite(depth):
-        pieces += [(size, depth, low_rows(plan)) for size in sizes]
+        tasks += [(size, depth, low_rows(plan)) for size in sizes]
     files = None
     if folder is not None:
-        names = ("_".join(f"{x:.4f}" for x in size) + f"_{water:g}" for size, water, _ in pieces)
+        names = ("_".join(f"{x:.4f}" for x in size) + f"_{water:g}" for size, water, _ in tasks)
         files = [folder / f"test_{fingerprint(plan)}_{name}.npz" for name in names]
     green_function()  # tabulated once, before the processes need it
     with workers(jobs) as run:
-        solved = run(partial(_solve_piece, plan), pieces, files, "hull %d of %d")
+        solved = run(partial(_solve_task, plan), tasks, files, "hull %d of %d")
     rows = [
         interpolation_errors(database, plan, size, solution, water)
-        for (size, water, _), solution in zip(pieces, solved, strict=True)
+        for (size, water, _), solution in zip(tasks, solved, strict=True)
     ]
     in_deep_water = rows[:hulls]
     if not np.isfinite(depth):
@@ -149,8 +149,8 @@ def check_database(
     return [_larger(*pair) for pair in zip(in_deep_water, rows[hulls:], strict=True)]
 
 
-def _solve_piece(plan: DatabasePlan, piece: tuple) -> dict[str, np.ndarray]:
-    return solve_size(plan, *piece)
+def _solve_task(plan: DatabasePlan, task: tuple) -> dict[str, np.ndarray]:
+    return solve_size(plan, *task)
 
 
 def _larger(deep: HullErrors, shallow: HullErrors) -> HullErrors:

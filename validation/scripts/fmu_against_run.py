@@ -29,9 +29,9 @@ def compare(study: Path, name: str, folder: str, hours: int) -> None:
         case = fowtio.LoadCase(name=f"{name} m/s", wind_speed=float(name), turbulence="B", sea=sea)
     else:
         case = named_case(model.source.load_cases, name)
-    assembly = assemble_model(model, [case], model.source.study.settings)
+    operating_points = assemble_model(model, [case], model.source.study.settings)
     inputs = ["sea", "turbulence"][: 1 + (case.wind_speed > 0)]
-    exported = fowtio.export_fmu(assembly, folder, inputs=inputs, wind_speeds=[])
+    exported = fowtio.export_fmu(operating_points, folder, inputs=inputs, wind_speeds=[])
     found = simulate_load_case(exported, exported.files["2.0"], hours)
     own = max(exported.errors, key=lambda e: e.excess)
     worst = (

@@ -33,8 +33,8 @@ def rows(study: Path, folder: str) -> Iterator[tuple]:
     for state, added in ADDED.items():
         case = [added, *(c for c in model.source.load_cases if state_of(c) == state)][-1]
         try:
-            assembly = assemble_model(model, [case], model.source.study.settings)
-            exported = fowtio.export_fmu(assembly, folder, wind_speeds=[])
+            operating_points = assemble_model(model, [case], model.source.study.settings)
+            exported = fowtio.export_fmu(operating_points, folder, wind_speeds=[])
         except FowtioError as error:
             yield state, case.name, "", "refused", str(error).split(": ")[-1].split(";")[0]
             continue

@@ -26,7 +26,7 @@ def tension_error(found: Statistics, exact: Statistics) -> str:
     """Return the largest error of σ or the DEL of the tensions."""
     names = [name for name in exact.names if name.startswith(("T[", "T_a["))]
     found, exact = found.select(names), exact.select(names)
-    errors = np.ravel([found.std / exact.std, found.equivalent / exact.equivalent]) - 1
+    errors = np.ravel([found.std / exact.std, found.equivalent_range / exact.equivalent_range]) - 1
     return f"{100 * max(errors, key=abs):+.1f} %"
 
 

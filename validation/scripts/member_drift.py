@@ -25,7 +25,9 @@ CHANNELS = "PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt", "T[2]"
 def solved(case: Study, use: str, drift_file: Path | None) -> tuple[LoadCaseResult, ...]:
     """Return the loads with one use of the second-order forces."""
     options = replace(case.options, wave_drift=use)
-    return solve_cases(assemble_study(replace(case, options=options, drift_file=drift_file))).loads
+    return solve_cases(
+        assemble_study(replace(case, options=options, drift_file=drift_file))
+    ).case_results
 
 
 def figures(item: LoadCaseResult) -> list[float]:

@@ -88,7 +88,7 @@ class TowerComparison:
 
 
 def compare_drag_models(
-    assembly: OperatingPoints, reference: Reference
+    operating_points: OperatingPoints, reference: Reference
 ) -> tuple[DragComparison, ...]:
     """Compare all drag models with time series in waves.
 
@@ -107,12 +107,12 @@ def compare_drag_models(
     ModelError, FormatError
         As `fowtio.validation.comparison.validate`.
     """
-    cases = [assembly.named_case(reference.case)]
+    cases = [operating_points.named_case(reference.case)]
     comparisons = {}
     for drag in DRAG_MODELS:
         log.info(f"drag model {drag}")
-        model = assembly.model.with_value("options.drag_model", drag)
-        changed = assemble_model(model, cases, assembly.settings)
+        model = operating_points.model.with_value("options.drag_model", drag)
+        changed = assemble_model(model, cases, operating_points.settings)
         comparison = validate(changed, reference, quadratic_drag=False)
         if not isinstance(comparison, SpectralValidation) or comparison.replay.rao is None:
             raise ModelError(f"the records of load case {reference.case!r} give no RAOs")
@@ -142,7 +142,7 @@ def _error_near(comparison: SpectralValidation, channel: int, frequency: float) 
 
 
 def compare_tower_loads(
-    assembly: OperatingPoints, comparison: Validation
+    operating_points: OperatingPoints, comparison: Validation
 ) -> tuple[TowerComparison, ...]:
     """Compare two ways to the tower-base loads with a reference.
 
@@ -158,10 +158,10 @@ def compare_tower_loads(
     names = [c.name for c in comparison.channels]
     if not isinstance(comparison, SpectralValidation) or "TTDspFA" not in names:
         return ()
-    system = assembly.point_of(assembly.named_case(comparison.case)).system
+    system = operating_points.point_of(operating_points.named_case(comparison.case)).system
     mode = system.dofs.index("tower_fa1")
     stiffness = system.stiffness[mode, mode]
-    length = assembly.model.tower.length
+    length = operating_points.model.tower.length
     frequency = comparison.estimate.frequency
     spectrum = comparison.replay.spectrum
     deflection = np.sqrt(spectrum[:, names.index("TTDspFA")])
@@ -233,14 +233,14 @@ def main() -> None:
     study = load(parser.parse_args().study)
     if not study.references:
         parser.error(f"{study.path} names no reference time series")
-    assembly = assemble_study(study)
+    operating_points = assemble_study(study)
     drag: Sequence[DragComparison] = ()
     tower: list[TowerComparison] = []
     for reference in study.references:
-        comparison = validate(assembly, reference, quadratic_drag=False)
-        tower += compare_tower_loads(assembly, comparison)
+        comparison = validate(operating_points, reference, quadratic_drag=False)
+        tower += compare_tower_loads(operating_points, comparison)
         if comparison.kind == WAVES and not drag:
-            drag = compare_drag_models(assembly, reference)
+            drag = compare_drag_models(operating_points, reference)
     print_document(Document(summary=[_drag_table(drag), _tower_table(tower)]), details=True)
 
 

@@ -46,8 +46,10 @@ def compare(result: LoadCaseResult, other: LoadCaseResult) -> str:
         n for n, std in zip(other.statistics.names, other.statistics.std, strict=True) if std > 1e-6
     ]
     a, b = result.statistics.select(names), other.statistics.select(names)
-    difference = np.abs([a.std - b.std, a.equivalent - b.equivalent, a.maximum - b.maximum])
-    percent = 100 * difference / [b.std, b.equivalent, np.abs(b.largest)]
+    difference = np.abs(
+        [a.std - b.std, a.equivalent_range - b.equivalent_range, a.maximum - b.maximum]
+    )
+    percent = 100 * difference / [b.std, b.equivalent_range, np.abs(b.largest)]
     saturated = np.minimum(b.extreme, b.extreme_below) < 0.4 * b.std
     error = np.hypot(a.standard_error, b.standard_error).T[1:4]
     sampled = error > 1e-3 * b.std

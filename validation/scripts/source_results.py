@@ -105,7 +105,7 @@ def tower() -> None:
         states = (rated, replace(rated, name="waves", turbulence=None))
         case = replace(case, options=replace(case.options, extras=extras), cases=states)
         values = []
-        for loads in solve_cases(assemble_study(case)).loads:
+        for loads in solve_cases(assemble_study(case)).case_results:
             for channel in ("TwrBsMyt", "TwrBsMyt modal"):
                 k = loads.channels.index(channel)
                 values.append(abs(loads.statistics.mean[k]) + loads.statistics.std[k])

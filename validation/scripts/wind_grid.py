@@ -23,7 +23,7 @@ for name in sys.argv[1:] or ["semi_5mw/high", "semi_15mw/high"]:
     study = load(FOLDER / floater / "study.fowt")
     model, cases = fowtio.build(study), [named_case(study.cases, case)]
     default, fine = (
-        fowtio.analyse(model, cases, settings)[0].statistics.select(CHANNELS).equivalent
+        fowtio.analyse(model, cases, settings)[0].statistics.select(CHANNELS).equivalent_range
         for settings in (study.settings, replace(study.settings, wind_grid=FINE))
     )
     rows[name] = 100 * (fine / default - 1)

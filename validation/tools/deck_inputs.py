@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from fowtio.formats.deck.account.rules import (
+from fowtio.formats.deck.coverage.rules import (
     MODULES,
     NO_EFFECT,
     NOT_MODELLED,

@@ -9,8 +9,8 @@ from pathlib import Path
 
 from fowtio.atomic import write_file
 from fowtio.study.cost import COST_FILE
-from fowtio.study.forms.form import REQUIRED, Form, FormTable, Value
 from fowtio.study.optimisation import OPTIMISATION_FILE
+from fowtio.study.schemas.schema import REQUIRED, Schema, TableSchema, Value
 from validation.tools.data_files import csv_text
 from validation.tools.deck_inputs import inputs_csv, inputs_page
 
@@ -19,16 +19,16 @@ INPUTS = PAGE.with_name("deck_inputs.md")
 BLOCK = re.compile(r"(<!-- reference: (.+?) -->\n).*?(<!-- end -->)", re.DOTALL)
 
 
-def form_of(name: str) -> Form:
-    """Return the form of a dotted name; behind a mapping stands a key."""
+def schema_of(name: str) -> Schema:
+    """Return the schema of a dotted name; behind a mapping stands a key."""
     module, constant, key = re.split(r"\.([A-Z_]+)\.?", name)
-    form = getattr(import_module(module), constant)
-    return form[key] if key else form
+    schema = getattr(import_module(module), constant)
+    return schema[key] if key else schema
 
 
 def written(page: str) -> str:
-    """Return the page with the reference of every form that it names."""
-    return BLOCK.sub(lambda m: f"{m[1]}\n{reference_page(form_of(m[2]))}\n{m[3]}", page)
+    """Return the page with the reference of every schema that it names."""
+    return BLOCK.sub(lambda m: f"{m[1]}\n{reference_page(schema_of(m[2]))}\n{m[3]}", page)
 
 
 def with_inputs(page: str) -> str:
@@ -45,17 +45,17 @@ def data_files() -> dict[Path, str]:
     }
 
 
-def _reference_csv(form: Form) -> str:
+def _reference_csv(schema: Schema) -> str:
     rows = []
-    for item in form.items().values():
-        if isinstance(item, FormTable):
+    for item in schema.items().values():
+        if isinstance(item, TableSchema):
             rows += [(item.title, *_reference_row(column)) for column in item.columns]
         else:
             rows.append(("", *_reference_row(item)))
     return csv_text(("table", "name", "value", "default", "meaning"), rows)
 
 
-def reference_page(form: Form) -> str:
+def reference_page(schema: Schema) -> str:
     """Reference of an input file as Markdown tables.
 
     Returns
@@ -63,10 +63,10 @@ def reference_page(form: Form) -> str:
     str
         One table of the named values, and one for the columns of every table.
     """
-    items = form.items().values()
+    items = schema.items().values()
     rows = [_reference_row(i) for i in items if isinstance(i, Value)]
     parts = [_markdown(("name", "value", "default", "meaning"), rows)] if rows else []
-    for table in (i for i in items if isinstance(i, FormTable)):
+    for table in (i for i in items if isinstance(i, TableSchema)):
         columns = _markdown(
             ("column", "value", "default", "meaning"), [_reference_row(c) for c in table.columns]
         )

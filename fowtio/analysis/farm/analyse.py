@@ -332,7 +332,9 @@ def _tensions(
         outputs = force_outputs(tensions, group.dofs, group.dofs)
 
         channels = channel_response(outputs, response)
-        of_groups.append(statistics(outputs, response, settings.duration, counted=settings.counted))
+        of_groups.append(
+            statistics(outputs, response, settings.duration, rainflow=settings.rainflow)
+        )
         # The phases of a group refer to the wave at its first floater.
         transfers.append(channels.transfer * phases[group.floaters[0]])
         spectra.append(response_spectra(channels, response))

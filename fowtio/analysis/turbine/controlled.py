@@ -15,7 +15,7 @@ from fowtio.analysis.turbine.held import held_note, held_point
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind, wind_grid
-from fowtio.cache import content_key, kept, stored
+from fowtio.cache import content_key, disk_cached, memory_cached
 from fowtio.errors import ModelError, OperatingPointError
 from model.describe import brief_repr
 from model.dynamics.excitation import Excitation
@@ -152,7 +152,7 @@ class ControlledTurbine:
             known=self._from_table(model),
             inflow=self.inflow,
         )
-        return kept("rotor", content_key(rotor), lambda: rotor, 4)  # with its tables
+        return memory_cached("rotor", content_key(rotor), lambda: rotor, 4)  # with its tables
 
     def tuned(self, model: Model, schedule: RotorSchedule) -> RotorController:
         """Return the controller that follows a schedule with this rotor."""
@@ -184,7 +184,7 @@ def _rigid_performance(model: Model) -> RotorPerformance:
     density = model.air_density
     assert aerodynamics is not None
     key = content_key(aerodynamics.blade_elements(model.rotor), density)
-    return stored("performance", key, lambda: aerodynamics.performance(model.rotor, density))
+    return disk_cached("performance", key, lambda: aerodynamics.performance(model.rotor, density))
 
 
 def _at_fixed_hub(
@@ -206,7 +206,7 @@ def _at_fixed_hub(
         return identify(sample), signals.mean, signals.std, errors, relative_std_error(sample)
 
     key = content_key(in_wind, spectra, count, seed)
-    return stored("fixed_hub", key, simulate, _WIND_CONDITIONS)
+    return disk_cached("fixed_hub", key, simulate, _WIND_CONDITIONS)
 
 
 def _needed_records(std_error: np.ndarray, settings: Settings) -> int:

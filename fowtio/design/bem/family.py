@@ -192,18 +192,18 @@ def solve_plan(
     folder = Path(folder)
     text = json.dumps({"fingerprint": fingerprint(plan), **asdict(plan)}, indent=1, default=str)
     claim_folder(folder, "plan.json", text + "\n")
-    pieces: list[tuple] = [
+    tasks: list[tuple] = [
         ("hull", k, size, np.inf, None) for k, size in enumerate(plan_sizes(plan))
     ]
-    pieces += [
+    tasks += [
         ("depth", k, size, depth, low_rows(plan))
         for depth in plan.depths[1:]
         for k, size in enumerate(plan_sizes(plan, plan.depth_points))
     ]
-    files = [folder / f"{kind}{k:04d}_depth{depth:g}.npz" for kind, k, _, depth, _ in pieces]
+    files = [folder / f"{kind}{k:04d}_depth{depth:g}.npz" for kind, k, _, depth, _ in tasks]
     green_function()
     with workers(jobs, dask) as run:
-        solved = run(partial(_solve_piece, plan), [p[2:] for p in pieces], files, "hull %d of %d")
+        solved = run(partial(_solve_task, plan), [p[2:] for p in tasks], files, "hull %d of %d")
     count, coarse = len(plan_sizes(plan)), int(np.prod(plan.depth_points))
     shallow = [
         np.array([s["values"] for s in solved[k : k + coarse]])
@@ -213,9 +213,9 @@ def solve_plan(
     return assemble_database(plan, solved[:count], shallow), spent
 
 
-def _solve_piece(plan: DatabasePlan, piece: tuple) -> dict[str, np.ndarray]:
+def _solve_task(plan: DatabasePlan, task: tuple) -> dict[str, np.ndarray]:
     start = time.process_time()
-    return solve_size(plan, *piece) | {"processor_time": np.array(time.process_time() - start)}
+    return solve_size(plan, *task) | {"processor_time": np.array(time.process_time() - start)}
 
 
 def solve_size(

@@ -20,7 +20,7 @@ from fowtio.formats.mooring.map import write_map
 from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.formats.openfast.edit import set_matrix, set_table, set_values
 from fowtio.resources import case_folder
-from fowtio.study.forms.writing import form_text
+from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE
 from model.dynamics.rigid_body import RigidBody
 from model.mooring.system import MooringSystem
@@ -83,7 +83,7 @@ def write_study(
     # The deck has cylinders in place of rectangular members, so the drawings need the hull file.
     if hull.family == "barge" or any(member.sides for member in hull.members):
         contents["hull"] = Path("hull.toml")
-    write_file(path, form_text(STUDY_FILE, title, contents))
+    write_file(path, text_by_schema(STUDY_FILE, title, contents))
     write_file(path.with_name("hull.toml"), hull_text)
 
 

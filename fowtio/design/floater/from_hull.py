@@ -101,7 +101,7 @@ class NewStudy:
         return leg_length(self.hull, self.moorings, self._missing_yaw_stiffness)
 
     @cached_property
-    def account(self) -> tuple[CostItem, ...]:
+    def cost_items(self) -> tuple[CostItem, ...]:
         """Cost items at the default prices, with anchors for the steady load."""
         moorings = self.moorings
         loaded = mooring_state(moorings.mooring, [moorings.offset, 0.0, 0.0, 0.0, 0.0, 0.0])

@@ -37,7 +37,9 @@ def new_document(new: NewStudy) -> Document:
     """Return the masses, stability, moorings and cost of a new study."""
     quantities = _quantities(new)
     rows = Rows("", [(label, f"{value:.5g} {unit}") for _, label, value, unit in quantities])
-    costs = {item.name: item.cost for item in new.account} | {"Total": total_cost(new.account)}
+    costs = {item.name: item.cost for item in new.cost_items} | {
+        "Total": total_cost(new.cost_items)
+    }
     cost_rows = [(name, f"{cost / 1e6:.3f} M€") for name, cost in costs.items()]
     return Document(
         title=f"{TURBINES[new.turbine.name][1]} on {new.hull.title}, {new.hull.bem['depth']:g} m",

@@ -164,12 +164,12 @@ class Design:
 
     @property
     def anchor_design_load(self) -> float:
-        """The load for which the anchors of the `account` are sized."""
+        """The load for which the anchors of the `cost_items` are sized."""
         loaded = self.moorings(self.study.cost_case)
         return anchor_design_load(self.floater, loaded, self.study.cost.safety)
 
     @cached_property
-    def account(self) -> tuple[CostItem, ...]:
+    def cost_items(self) -> tuple[CostItem, ...]:
         """Cost items of hull, lines and anchors. Tendons and taut legs have suction piles."""
         file = self.study.cost
         return floater_cost(
@@ -213,7 +213,7 @@ class Design:
             loads.probability * [case.parked is None for case in loads.cases],
             loads.statistics.mean[:, loads.statistics.index(HEEL)],
         )
-        cost, study = total_cost(self.account), self.study
+        cost, study = total_cost(self.cost_items), self.study
         return float(levelised_cost(cost, energy, study.cost.finance, study.years))
 
 

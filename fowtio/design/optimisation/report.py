@@ -255,7 +255,7 @@ def _checked(design: Design) -> dict[str, float]:
 
 def _cost(shown: Shown) -> dict[str, dict]:
     """Return the cost of each item, and how much of it is bought."""
-    account = shown.analysed.account
+    account = shown.analysed.cost_items
     return {
         "cost_items": {i.name: i.cost for i in account},
         "cost_quantities": {i.name: {"quantity": i.quantity, "unit": i.unit} for i in account},

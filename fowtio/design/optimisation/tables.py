@@ -51,9 +51,9 @@ _LABELS = {
     "equivalent_tension": "Tension, DEL",
 }
 _DESIGN_LOADS = (  # text, channel, what of DesignLoads, unit, factor from SI
-    ("Tower-base moment, DEL", BASE_MOMENT, "equivalent", "MN m", 1e-6),
+    ("Tower-base moment, DEL", BASE_MOMENT, "equivalent_range", "MN m", 1e-6),
     ("Tower-base moment, maximum", BASE_MOMENT, "extreme", "MN m", 1e-6),
-    ("Fairlead tension, DEL", "T[", "equivalent", "kN", 1e-3),
+    ("Fairlead tension, DEL", "T[", "equivalent_range", "kN", 1e-3),
     ("Fairlead tension, maximum", "T[", "extreme", "kN", 1e-3),
     ("Offset, maximum", OFFSET, "extreme", "m", 1.0),
     ("Heel, maximum", HEEL, "extreme", "deg", 180 / np.pi),
@@ -309,7 +309,7 @@ def search_gap(result: OptimisationResult, name: str) -> float | None:
 
 def cost_table(findings: Findings) -> Table:
     """Return the account of every design, item by item."""
-    accounts = {d.label: d.analysed.account for d in findings.designs}
+    accounts = {d.label: d.analysed.cost_items for d in findings.designs}
     rows = [
         (items[0].name, "M€", *(i.cost * 1e-6 for i in items))
         for items in zip(*accounts.values(), strict=True)

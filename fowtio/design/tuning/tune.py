@@ -288,7 +288,7 @@ class _Evaluator:
 def _solved(model: Model, case: LoadCase) -> LoadCaseResult | str:
     """Return the result of a load case, or why it has none, as with very unstable gains."""
     try:
-        return analyse(model, [case], model.settings).loads[0]
+        return analyse(model, [case], model.settings)[0]
     except ModelError as error:
         return str(error)
 

@@ -287,7 +287,7 @@ def simulate_load_case(
             start = {name: seed for name in ("Sea.Seed", "Wind.Seed") if name in runner.variables}
             steps = round(lead / step) + count
             values = runner.run(steps, step, {}, [outputs[n] for n in known.names], start)[-count:]
-            records = np.ascontiguousarray(values.T / known.equivalent[:, None])
+            records = np.ascontiguousarray(values.T / known.equivalent_range[:, None])
             refine_peaks(records)
             channels = zip(records[:, None], known.exponent.astype(float), strict=True)
             damage = np.concatenate([record_damage(*pair) for pair in channels]) / REPEAT_PERIOD
@@ -301,7 +301,7 @@ def simulate_load_case(
     mean = np.mean(powers, axis=0)
     ratio = mean ** (1 / exponent)
     fmu_error = ratio * np.std(powers, axis=0, ddof=1) / np.sqrt(seeds) / (exponent * mean + 1e-300)
-    analysis_error = known.standard_error.T[1:3] / [known.std, known.equivalent]
+    analysis_error = known.standard_error.T[1:3] / [known.std, known.equivalent_range]
     spread = np.hypot(fmu_error, analysis_error)
     return [
         SimulatedStatistic(

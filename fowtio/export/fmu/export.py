@@ -12,7 +12,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.alerts import Alert, by_severity, concerning
-from fowtio.analysis.load_case_points import OperatingPoints, as_assembly
+from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points
 from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, inside
 from fowtio.errors import ModelError
@@ -164,11 +164,11 @@ def export_fmu(
     _check_names("controller", [controller], CONTROLLERS)
     for name, version in product(target_platforms(platform), versions):
         runtime_binary(name, version)  # a missing compiler is reported before the work
-    assembly = as_assembly(model)
-    source = assembly.model.source
+    operating_points = as_operating_points(model)
+    source = operating_points.model.source
     path = _target(Path(path), source.study.path.stem if source else "model")
     linearised = linearise(
-        assembly,
+        operating_points,
         case,
         inputs=inputs,
         controller=controller == "deck",
@@ -188,11 +188,13 @@ def export_fmu(
         *accuracy_alerts(errors),
         *lead_alerts(errors_of_lead, linearised.reduction.time_advance),
         *stability_alerts(*(space.a for space in linearised.linear)),
-        *omission_alerts(assembly.model, result, linearised.groups),
+        *omission_alerts(operating_points.model, result, linearised.groups),
     ]
-    doubts = concerning(all_alerts(assembly.model, [result]), [result.case.name])
+    doubts = concerning(all_alerts(operating_points.model, [result]), [result.case.name])
     alerts = tuple(by_severity([*doubts, *omitted]))
-    substitutes = substitute_alerts(assembly.model, result.point)  # for those with only the FMU
+    substitutes = substitute_alerts(
+        operating_points.model, result.point
+    )  # for those with only the FMU
     description = _describe(linearised, path, model_exchange, [*substitutes, *omitted])
     files = {}
     with atomic_folder(path.parent) as temporary:

@@ -26,7 +26,7 @@ from fowtio.export.state_space.fit import (
     solved_case,
 )
 from fowtio.export.state_space.loops import operates
-from fowtio.results.checks import assembly_alerts, require_stable
+from fowtio.results.checks import operating_point_alerts, require_stable
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.hydro.drag.linearisation import follows_water
@@ -126,7 +126,7 @@ class Linearised:
 
 
 def linearise(
-    assembly: OperatingPoints,
+    operating_points: OperatingPoints,
     name: str | None = None,
     *,
     inputs: Sequence[str] | None = None,
@@ -140,24 +140,28 @@ def linearise(
     allow_unstable: bool = False,
 ) -> Linearised:
     """Reduce the model about one of its load cases; see `export_fmu` for arguments and errors."""
-    case = _default_case(assembly.cases) if name is None else assembly.named_case(name)
+    case = (
+        _default_case(operating_points.cases) if name is None else operating_points.named_case(name)
+    )
     if order is not None and order < 1:
         raise ModelError(f"the order is {order}; expected 1 or more states")
     attached = [_connection(name, position) for name, position in (points or {}).items()]
-    groups = _groups(assembly.point_of(case), case, inputs, controller)
+    groups = _groups(operating_points.point_of(case), case, inputs, controller)
     if not (groups or attached or not moorings):
         raise ModelError(f"nothing would act on the FMU; the inputs are {', '.join(GROUPS)}")
     headings = tuple(headings) or (case.sea.heading,)
-    check_headings(assembly.model.hydro, headings)
+    check_headings(operating_points.model.hydro, headings)
     if lead_time is not None:
-        _check_lead_time(lead_time, LONG_SHIFT / froude_factor(assembly.model.hydro), groups)
-    require_plausible(assembly_alerts(assembly), case.name)
+        _check_lead_time(
+            lead_time, LONG_SHIFT / froude_factor(operating_points.model.hydro), groups
+        )
+    require_plausible(operating_point_alerts(operating_points), case.name)
 
     # Solve the load case at every wind speed.
-    cases = _cases(assembly, case, groups, wind_speeds)
-    lines = assembly.model.mooring
+    cases = _cases(operating_points, case, groups, wind_speeds)
+    lines = operating_points.model.mooring
     dynamic_lines = moorings and lines is not None and lines.dynamics is not None
-    solved = _solved(assembly, cases, dynamic_lines and has_waves(case), allow_unstable)
+    solved = _solved(operating_points, cases, dynamic_lines and has_waves(case), allow_unstable)
     case_index = cases.index(case)
 
     # Fit the frequency-dependent forces. The wave loads of the load case serve all wind speeds.
@@ -177,7 +181,7 @@ def linearise(
     # Tabulate the sea, the turbulence and the nonlinear parts.
     point = solved[case_index].result.point
     held = point.system.mooring if moorings else None
-    length_scale = froude_factor(assembly.model.hydro) ** -2
+    length_scale = froude_factor(operating_points.model.hydro) ** -2
     reach = ports.linear_range(held, point.mean, PLATFORM_DOFS, length_scale)
     inside = inside_of(
         solved, reductions, case_index, groups, reach if held else None, controller, dynamic_lines
@@ -199,7 +203,11 @@ def linearise(
         _with_moorings(linear[k], solved[k].result, point, inside, k) for k in range(len(cases))
     ]
     has_wave_filters = "elevation" in groups and order is None  # a reduction mixes their states
-    if has_wave_filters and inside.drag and follows_water(assembly.model.options.drag_model):
+    if (
+        has_wave_filters
+        and inside.drag
+        and follows_water(operating_points.model.options.drag_model)
+    ):
         flow = fit_flow(
             reductions[case_index], columns, inside.drag, hull_exciting_drag(solved[case_index])
         )
@@ -257,7 +265,7 @@ def _groups(
 
 
 def _cases(
-    assembly: OperatingPoints,
+    operating_points: OperatingPoints,
     exported: LoadCase,
     groups: Collection[str],
     speeds: Sequence[float] | None,
@@ -273,8 +281,10 @@ def _cases(
         raise ModelError(f"the wind speeds are {speeds}; expected positive numbers in m/s")
 
     # In reverse order, so that the first load case at a wind speed gives its turbulence.
-    turbulence_at = {c.wind_speed: c.turbulence for c in reversed(assembly.cases) if operates(c)}
-    speeds = [*turbulence_at, *assembly.model.wind_speeds] if speeds is None else speeds
+    turbulence_at = {
+        c.wind_speed: c.turbulence for c in reversed(operating_points.cases) if operates(c)
+    }
+    speeds = [*turbulence_at, *operating_points.model.wind_speeds] if speeds is None else speeds
     cases = [exported]
     for speed in speeds if varies else ():
         if speed > 0 and all(abs(speed - case.wind_speed) >= SAME_SPEED for case in cases):
@@ -286,15 +296,18 @@ def _cases(
 
 
 def _solved(
-    assembly: OperatingPoints, cases: Sequence[LoadCase], dynamic_lines: bool, allow_unstable: bool
+    operating_points: OperatingPoints,
+    cases: Sequence[LoadCase],
+    dynamic_lines: bool,
+    allow_unstable: bool,
 ) -> list[SolvedCase]:
     """Analyse the load cases, with the lines as they are or else as quasi-static."""
-    model, settings = assembly.model, fitting_settings(assembly.settings)
+    model, settings = operating_points.model, fitting_settings(operating_points.settings)
     if not dynamic_lines and model.mooring is not None and model.mooring.dynamics is not None:
         model = replace(model, mooring=replace(model.mooring, dynamics=None))
-        assembly = assemble_model(model, cases, settings)
+        operating_points = assemble_model(model, cases, settings)
     out = []
-    for result in solve_cases(replace(assembly, settings=settings), cases):
+    for result in solve_cases(replace(operating_points, settings=settings), cases):
         if not allow_unstable:
             require_stable(result.point, result.response, result.case.name)
         out.append(solved_case(result, fitted_channels(result.point), result.response))

@@ -31,7 +31,7 @@ from fowtio.export.state_space.fit import fitting_settings, response_to, solved_
 from fowtio.export.state_space.loops import Loop, rotor_loop
 from fowtio.export.state_space.model import LinearModel, about_point
 from fowtio.progress import Progress, entry_point
-from fowtio.results.checks import assembly_alerts
+from fowtio.results.checks import operating_point_alerts
 from fowtio.results.study_results import StudyResults, build
 from fowtio.study.study_file import Study
 from model.dynamics.settings import Settings
@@ -106,10 +106,12 @@ def state_space(
         case = replace(case, turbulence=None)
     settings = settings or model.settings
     # The wave loads on members are interpolated, and their phases turn fast in short waves.
-    assembly = assemble_model(model, [case], fitting_settings(settings, 6 if model.hull else 1))
-    require_plausible(assembly_alerts(assembly), case.name)
-    results = StudyResults.of(assembly, solve_cases(assembly))
-    linear = _best_fit(results.loads[0], headings, closed=loop == "closed")
+    operating_points = assemble_model(
+        model, [case], fitting_settings(settings, 6 if model.hull else 1)
+    )
+    require_plausible(operating_point_alerts(operating_points), case.name)
+    results = StudyResults.of(operating_points, solve_cases(operating_points))
+    linear = _best_fit(results[0], headings, closed=loop == "closed")
     alerts = by_severity([*linear.alerts, *concerning(results.alerts, [case.name])])
     return replace(linear, alerts=tuple(alerts))
 

@@ -84,7 +84,7 @@ def _with_pitch_input(result: LoadCaseResult, equations: LinearEquations) -> Loo
     pitch = turbine.matrices.controls
     assert pitch is not None
     forces = reindex(pitch.force, turbine.dofs, point.system.dofs)
-    direct = point.outputs.of_turbine(turbine.by_pitch[:, None])[:, 0]
+    direct = point.outputs.of_turbine(turbine.pitch_derivative[:, None])[:, 0]
     return Loop(
         equations=equations,
         description="no controller",

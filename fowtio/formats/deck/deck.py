@@ -10,8 +10,8 @@ from typing import Any
 import numpy as np
 
 from fowtio.errors import FormatError, Problem
-from fowtio.formats.deck.account.entries import Entry, account, omissions
 from fowtio.formats.deck.aerodyn import SOUND_SPEED, air_density_of, read_aerodyn
+from fowtio.formats.deck.coverage.entries import Entry, input_coverage, omissions
 from fowtio.formats.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
 from fowtio.formats.deck.inflowwind import INFLOWWIND, HubWind, InflowWind, read_inflowwind
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY, TOWER
@@ -117,7 +117,9 @@ class Deck:
         """The inputs that are not modelled or unknown, for any load case; read from the files."""
         with recording() as record:
             read_deck(self.path)
-        return omissions(account("main", self.path, record, has_controller=self.has_controller))
+        return omissions(
+            input_coverage("main", self.path, record, has_controller=self.has_controller)
+        )
 
     @cached_property
     def condition(self) -> Condition:
@@ -447,7 +449,7 @@ def _substructure(primary: InputFile) -> SubDyn | None:
 
 
 def _servodyn(primary: InputFile) -> ServoDyn | None:
-    """Return ServoDyn; None without it or without its file, which the account reports."""
+    """Return ServoDyn; None without it or without its file, which the input coverage reports."""
     path = primary.optional_file("ServoFile") if primary.integer("CompServo", 0) else None
     return read_servodyn(path) if path else None
 

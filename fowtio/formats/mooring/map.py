@@ -216,7 +216,7 @@ def _line(
         raise FormatError(path, i, "a line type of the file", row[1], f"Known: {', '.join(types)}")
     type_line, line_type = types[row[1].lower()]
     diameter, mass, stiffness, friction = (number_at(path, type_line, v) for v in line_type[1:5])
-    friction = max(friction, 0.0)  # MAP++ accepts a negative one; the account reports it
+    friction = max(friction, 0.0)  # MAP++ accepts a negative one; the input coverage reports it
     if "(kn)" in file.units.get("line types", [])[3:4] and stiffness < _SOFTEST * mass:
         stiffness *= 1000
     for node in row[3:5]:

@@ -150,7 +150,7 @@ def moordyn_mooring(
     """Return the mooring system of a MoorDyn file.
 
     Coupled and vessel points, and points on coupled bodies and rods, are fairleads; points on fixed
-    ones are anchors. fowtio/formats/deck/account/tables/moordyn.yaml lists the simplifications.
+    ones are anchors. fowtio/formats/deck/coverage/tables/moordyn.yaml lists the simplifications.
 
     Parameters
     ----------

@@ -48,7 +48,9 @@ def included_lines(path: Path, parents: tuple[Path, ...] = ()) -> list[str]:
     return lines
 
 
-@shared_results(4096)  # readers and the account need the same lines, and aerofoils share most
+@shared_results(
+    4096
+)  # readers and the input coverage need the same lines, and aerofoils share most
 def usual_form(line: str) -> str:
     """Return a line with plain numbers, the value before the name, and units in parentheses.
 

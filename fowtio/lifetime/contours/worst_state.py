@@ -92,7 +92,7 @@ def find_worst_state(
     settings, duration_alerts = site_settings(
         study.settings, site, gives_duration=study.gives_duration
     )
-    assembly = assemble_model(build(study), (), settings)
+    operating_points = assemble_model(build(study), (), settings)
 
     # At one wind speed, the contour is a closed curve of Hs and Tp with an angle as its parameter.
     # The first pass covers the whole curve; later ones narrow the arc around the worst angle.
@@ -108,8 +108,8 @@ def find_worst_state(
             [_on_isoline(site, beta, speed, arc) for speed, arc in zip(speeds, angles, strict=True)]
         )
         cases = [case for state in states.reshape(-1, 3) for case in _entries(state, site)]
-        assembly = assembly.with_cases(cases)
-        loads = _statistics(assembly, channel)
+        operating_points = operating_points.with_cases(cases)
+        loads = _statistics(operating_points, channel)
 
         extremes = loads.largest.reshape(len(speeds), -1)  # (speeds, states × directions)
         case_index = np.abs(extremes).argmax(axis=1)
@@ -123,8 +123,8 @@ def find_worst_state(
         half_arc = half_arc * 2 / around
 
     governing = int(np.abs(worst_values).argmax())
-    results = solve_cases(assembly, _entries(worst_states[governing], site))
-    alerts = all_alerts(assembly.model, results)
+    results = solve_cases(operating_points, _entries(worst_states[governing], site))
+    alerts = all_alerts(operating_points.model, results)
     require_plausible(alerts)
     return WorstState(
         channel=channel,
@@ -138,13 +138,16 @@ def find_worst_state(
     )
 
 
-def _statistics(assembly: OperatingPoints, channel: str) -> Statistics:
-    """Return the statistics (s, 1) of one channel in the load cases of an assembly."""
+def _statistics(operating_points: OperatingPoints, channel: str) -> Statistics:
+    """Return the statistics (s, 1) of one channel in the load cases of operating points."""
     try:
-        rows = {item.case: item.all_statistics.select([channel]) for item in iter_results(assembly)}
+        rows = {
+            item.case: item.all_statistics.select([channel])
+            for item in iter_results(operating_points)
+        }
     except KeyError as error:
         raise ModelError(error.args[0]) from None
-    return stack([rows[case] for case in assembly.cases])
+    return stack([rows[case] for case in operating_points.cases])
 
 
 def _on_isoline(site: Site, beta: float, speed: float, angles: np.ndarray) -> np.ndarray:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert, counted
+from fowtio.alerts import WARNING, Alert, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulence_intensity
@@ -36,7 +36,7 @@ def turbulence_summary(cases: Sequence[LoadCase]) -> str:
         ends = dict.fromkeys(f"{end(intensities):.3g}" for end in (min, max))
         parts.append(f"intensity {' to '.join(ends)} %")
     if steady := sum(not v for v in values):
-        parts.append(f"none in {counted(steady, 'load case')}")
+        parts.append(f"none in {with_count(steady, 'load case')}")
     return "; ".join(parts) or "no wind"
 
 
@@ -84,7 +84,7 @@ def listed_cases(cases: Sequence[LoadCase]) -> str:
     names = ", ".join(case.name for case in cases[:3])
     if len(cases) > 3:
         names += ", ..."
-    return f"{counted(len(cases), 'load case')} ({names})"
+    return f"{with_count(len(cases), 'load case')} ({names})"
 
 
 def _hours(cases: Sequence[LoadCase]) -> Iterator[Alert]:

@@ -23,7 +23,7 @@ class WindStatistics:
     ----------
     wind_speed, hours, count : (u,) array
         Mean wind speed at the hub [m/s], hours per year, and number of load cases.
-    mean, std, equivalent : (u, c) array
+    mean, std, equivalent_range : (u, c) array
         Mean, standard deviation and DEL at 1 Hz, averaged over the hours of the load cases.
     maximum, minimum : (u, c) array
         The largest and the smallest expected extreme of any load case.
@@ -36,7 +36,7 @@ class WindStatistics:
     count: np.ndarray
     mean: np.ndarray
     std: np.ndarray
-    equivalent: np.ndarray
+    equivalent_range: np.ndarray
     maximum: np.ndarray
     minimum: np.ndarray
 
@@ -74,7 +74,7 @@ def wind_statistics(table: LoadTable) -> WindStatistics | None:
         count=is_member.sum(axis=1),
         mean=weights @ statistics.mean,
         std=np.sqrt(weights @ statistics.std**2),
-        equivalent=(weights @ statistics.equivalent**exponent) ** (1 / exponent),
+        equivalent_range=(weights @ statistics.equivalent_range**exponent) ** (1 / exponent),
         maximum=np.array([statistics.maximum[rows].max(axis=0) for rows in is_member]),
         minimum=np.array([statistics.minimum[rows].min(axis=0) for rows in is_member]),
     )

@@ -13,6 +13,7 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import design_tension, intact_factors
 from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.report.quantities import LOAD_UNITS
+from model.deprecation import renamed_attribute
 from model.loads.extremes import contributions, long_term_extreme, upcrossing_rate
 from model.loads.fatigue import wohler_exponents
 from model.loads.statistics import ESTIMATES
@@ -45,7 +46,7 @@ class DesignLoads:
     ----------
     exponent : (c,) array
         Wöhler exponents.
-    equivalent : (c,) array
+    equivalent_range : (c,) array
         DELs at 1 Hz throughout the hours of the load cases; 0 without hours.
     damage_fraction : (s, c) array
         Of each load case in the damage.
@@ -66,7 +67,7 @@ class DesignLoads:
     channels: tuple[str, ...]
     units: tuple[str, ...]
     exponent: np.ndarray
-    equivalent: np.ndarray
+    equivalent_range: np.ndarray
     damage_fraction: np.ndarray
     design_cases: tuple[str, ...]
     extreme: np.ndarray
@@ -76,6 +77,8 @@ class DesignLoads:
     extreme_error: np.ndarray
     maxima: dict[str, Extreme]
     minima: dict[str, Extreme]
+
+    equivalent = renamed_attribute("equivalent", "equivalent_range", since="0.6.0")
 
     @property
     def governing(self) -> np.ndarray:
@@ -126,8 +129,8 @@ def design_loads(
     total_damage = damage.sum(axis=0)
     lifetime_del = (total_damage / max(loads.hours.sum(), 1e-300)) ** (1 / exponent)
     damage_fraction = damage / np.maximum(total_damage, 1e-300)
-    del_errors = statistics.standard_error[..., ESTIMATES.index("equivalent")]
-    relative_errors = del_errors / np.maximum(statistics.equivalent, 1e-300)
+    del_errors = statistics.standard_error[..., ESTIMATES.index("equivalent_range")]
+    relative_errors = del_errors / np.maximum(statistics.equivalent_range, 1e-300)
 
     # The factored maximum and minimum, by DLC and channel.
     dlcs = dict.fromkeys(case.design_case for case in loads.cases if case.safety > 0)
@@ -156,7 +159,7 @@ def design_loads(
         channels=channels,
         units=statistics.units,
         exponent=exponent,
-        equivalent=lifetime_del,
+        equivalent_range=lifetime_del,
         damage_fraction=damage_fraction,
         design_cases=tuple(ranges),
         extreme=np.reshape([end.value for row in extremes for end in row], shape),

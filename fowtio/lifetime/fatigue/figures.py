@@ -50,7 +50,7 @@ def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
     yield draw_scene(model_scene(study.loads.model))
     if study.hindcast:
         yield hindcast_drawing(study.hindcast)
-    elif np.any(study.design.equivalent):
+    elif np.any(study.design.equivalent_range):
         yield _damage_by_condition(study)
     if study.by_wind_speed and len(study.by_wind_speed.wind_speed) > 1:
         yield from _over_wind_speed(study, study.by_wind_speed)

@@ -12,10 +12,10 @@ from fowtio.alerts import (
     INFO,
     WARNING,
     Alert,
-    counted,
     notes_of,
     seriousness,
     similar,
+    with_count,
     without_values,
 )
 from fowtio.analysis.load_case import LoadCase
@@ -72,7 +72,7 @@ def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
     for note in notes_of(alerts):
         groups[without_values(note)].append(note)
     return tuple(
-        first if not more else f"{first} ({counted(len(more), 'further note')} like this one)"
+        first if not more else f"{first} ({with_count(len(more), 'further note')} like this one)"
         for first, *more in groups.values()
     )
 
@@ -116,5 +116,5 @@ def merged_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> It
             example = next(name for name in worst.states if name in governing)
             text = f"{worst.message} This affects the governing load case {example}"
             others = len(concerned) - 1
-            text += f" and {counted(others, 'other')}." if others else "."
+            text += f" and {with_count(others, 'other')}." if others else "."
             yield replace(worst, message=text, states=names)

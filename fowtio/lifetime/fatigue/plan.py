@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import counted
+from fowtio.alerts import with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.selection import is_aeroelastic
@@ -197,14 +197,15 @@ def write_plan(
     planned = [row for row in rows if row.cases]
     omitted = [row.name for row in rows if not row.cases]
     seconds = estimated_time(cases, model) / jobs
-    minutes = counted(max(round(seconds / 60), 1), "minute")
+    minutes = with_count(max(round(seconds / 60), 1), "minute")
     return Document(
         alerts=(*site_alerts(model, site), *basis_alerts(cases)),
         summary=[
             coverage_table(planned, with_status=False),
             f"Not included: DLC {', '.join(omitted)}.",
-            f"Estimated time for {counted(len(cases), 'load case')} with --jobs {jobs}: {minutes}."
-            " Nothing was solved. Edit the table, and then run this, with any other options:",
+            f"Estimated time for {with_count(len(cases), 'load case')} with --jobs {jobs}:"
+            f" {minutes}. Nothing was solved. Edit the table, and then run this, with any other"
+            " options:",
             Verbatim(f'{command} --cases "{path}" -o "{folder}"'),
         ],
         data={

@@ -147,11 +147,11 @@ def _input_files(study: FatigueStudy) -> list[Path]:
 def _assumptions(study: FatigueStudy) -> list[str]:
     """Return the assumptions of `fowtio run`, followed by those of a lifetime."""
     loads = study.loads
-    assembly = OperatingPoints(
+    operating_points = OperatingPoints(
         model=loads.model, settings=loads.settings, cases=loads.cases, points=()
     )
     of_shutdowns = [_SHUTDOWNS] if any(case.shutdown for case in loads.cases) else []
-    return [*assumptions(assembly), *of_shutdowns, *_LIMITS]
+    return [*assumptions(operating_points), *of_shutdowns, *_LIMITS]
 
 
 def _drawings(study: FatigueStudy) -> Iterable[Drawing]:
@@ -349,7 +349,7 @@ def _tower(study: FatigueStudy) -> dict:
     tower, worst = study.tower, study.worst
     results = {
         "damage": tower.total,
-        "equivalent_range": tower.equivalent,
+        "equivalent_range": tower.equivalent_range,
         "worst_angle": study.angles[worst],
         "worst_damage": tower.total[worst],
         "fatigue_life_years": fatigue_life(tower, study.settings.design_factor),
@@ -369,7 +369,7 @@ def _design(design: DesignLoads, k: int) -> dict:
     """Return the design loads of one channel as JSON data."""
     out = {
         "unit": design.units[k],
-        "equivalent_range": design.equivalent[k],
+        "equivalent_range": design.equivalent_range[k],
         "equivalent_range_standard_error": design.equivalent_error[k],
         "wohler_exponent": design.exponent[k],
     }

@@ -13,7 +13,7 @@ import numpy as np
 
 from fowtio.alerts import Alert
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.operating_point import OperatingPoint, operating_points
+from fowtio.analysis.operating_point import OperatingPoint, solve_operating_points
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours
 from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics, wind_statistics
@@ -277,9 +277,9 @@ class LifetimeLoads:
         (first,), _ = within_turbine_data(model, self.loads.cases[:1])
         calm = LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=first.sea)
         try:
-            return operating_points(model, [calm], settings)[0]
+            return solve_operating_points(model, [calm], settings)[0]
         except ModelError:  # the turbine may be known in operation only
-            return operating_points(model, [replace(first, shutdown=None)], settings)[0]
+            return solve_operating_points(model, [replace(first, shutdown=None)], settings)[0]
 
     @property
     def missing_resonance(self) -> str:

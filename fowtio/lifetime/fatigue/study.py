@@ -163,7 +163,7 @@ def fatigue_study(
     site = site and replace(site, hub_height=model.structure.hub_height)
     strengths = line_strengths(model.mooring, settings) if model.mooring else ()
     ropes = [line.index for line in strengths if line.is_rope]
-    if settings.method == RAINFLOW and not numerical.counted:
+    if settings.method == RAINFLOW and not numerical.rainflow:
         settings = replace(settings, method=numerical.del_method)
     if isinstance(cases, Hindcast):  # its rows have no safety factor, but give extremes
         numerical = replace(numerical, all_locked_rotors=True)

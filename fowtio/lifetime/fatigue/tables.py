@@ -8,7 +8,7 @@ from itertools import compress, groupby
 
 import numpy as np
 
-from fowtio.alerts import Alert, counted
+from fowtio.alerts import Alert, with_count
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics
@@ -164,7 +164,7 @@ def case_table(study: LifetimeLoads) -> Table:
     cells = condition_columns(cases, loads.model) | {
         "Mean moment [MN m:.2f]": statistics.mean[:, k] * MEGA,
         "σ of moment [MN m:.2f]": statistics.std[:, k] * MEGA,
-        "DEL [MN m:.2f]": statistics.equivalent[:, k] * MEGA,
+        "DEL [MN m:.2f]": statistics.equivalent_range[:, k] * MEGA,
         "Expected extreme [MN m:.2f]": statistics.largest[:, k] * MEGA,
     }
     if study.has_tower_damage:
@@ -199,8 +199,8 @@ def design_table(design: DesignLoads) -> Table:
         "Quantity": map(channel_label, design.channels),
         "Unit": units,
     }
-    if np.any(design.equivalent):
-        dels = design.equivalent * factors
+    if np.any(design.equivalent_range):
+        dels = design.equivalent_range * factors
         cells["Lifetime DEL"] = [x if load else None for x, load in zip(dels, is_load, strict=True)]
     note = f"Resultants refer to their worst horizontal direction. {DEL_NOTE}"
     if design.design_cases:
@@ -273,7 +273,7 @@ def wind_table(table: WindStatistics) -> Table:
         ("σ", table.std),
         ("Minimum", table.minimum),
         ("Maximum", table.maximum),
-        ("DEL", table.equivalent),
+        ("DEL", table.equivalent_range),
     ):
         cells[f"{heading} [{ROW}]"] = (factors * values).T.ravel()
     note = f"Power production, without safety factors. {DEL_NOTE}"
@@ -293,7 +293,7 @@ def simulated_table(study: LifetimeLoads) -> Table:
     }
     note = (
         "Without safety factors. The nonlinear extreme is the mean of"
-        f" {counted(study.settings.simulations, 'record')}; that of one record scatters by about"
+        f" {with_count(study.settings.simulations, 'record')}; that of one record scatters by about"
         " 8 % of its distance from the mean. Design loads and verdict take the larger value."
     )
     return table_of("simulated", "Simulated extremes", cells, note)

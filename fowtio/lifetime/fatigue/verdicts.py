@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.alerts import ATTENTION, FAILED, PASSED, SIGNS, VERDICTS, Verdict, has_errors
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.analysis.resonance import controlled_speeds, tower_margin
 from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.errors import ModelError
@@ -376,7 +376,7 @@ def _frequency_margin(loads: LoadTable, required: float) -> Criterion:
         if operating[0].wind_speed < model.wind_speeds[0]:
             row = replace(row, doubt="lower speeds unknown")
     try:
-        points = operating_points(model, within_turbine_data(model, ends)[0], loads.settings)
+        points = solve_operating_points(model, within_turbine_data(model, ends)[0], loads.settings)
     except ModelError:
         return replace(row, doubt="no steady operating point")
     speeds = [*controlled_speeds(model), *(abs(point.turbine.rotor_speed) for point in points)]

@@ -7,7 +7,7 @@ from functools import partial
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING, Alert, counted
+from fowtio.alerts import INFO, WARNING, Alert, with_count
 from fowtio.formats.metocean.columns import HEADINGS
 from fowtio.formats.metocean.record import Metocean
 
@@ -58,7 +58,7 @@ def _fill_values(
         first = np.datetime_as_string(time[jumps.argmax() + 1], "m")
         yield _warning(
             f"{name!r} changes by more than {limit:g} {unit} from one row to the next "
-            f"{counted(int(jumps.sum()), 'time')}, first at {first}.",
+            f"{with_count(int(jumps.sum()), 'time')}, first at {first}.",
             remedy,
         )
     if (zeros := np.mean(values == 0)) > MAX_ZEROS:

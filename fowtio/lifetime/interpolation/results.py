@@ -90,7 +90,7 @@ class Sampler:
 
     def _dels(self, table: LoadTable) -> Iterator[tuple[str, Measure]]:
         statistics = table.statistics
-        size, units = statistics.equivalent.max(axis=0), np.array(statistics.units)
+        size, units = statistics.equivalent_range.max(axis=0), np.array(statistics.units)
         for k, (name, unit) in enumerate(zip(statistics.names, statistics.units, strict=True)):
             checked = unit in LOAD_UNITS and size[k] > _NEGLIGIBLE * size[units == unit].max()
             yield name, Measure(table.dels(name, step=10), statistics.exponent[k], bool(checked))

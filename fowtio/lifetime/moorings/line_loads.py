@@ -139,7 +139,7 @@ def _end_tensions(result: LoadCaseResult) -> tuple[Statistics, Statistics]:
     else:  # the ends A are not among the channels of the result
         outputs = anchor_tensions(point.system, point.mean.mooring, point.outputs)
         settings = result.settings
-        at_a = statistics(outputs, result.response, settings.duration, counted=settings.counted)
+        at_a = statistics(outputs, result.response, settings.duration, rainflow=settings.rainflow)
     return at_a.select([name.replace("T[", "T_a[") for name in at_b.names]), at_b
 
 

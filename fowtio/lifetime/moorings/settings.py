@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.study.forms.form import Form, FormTable, entries, entry, read_table
-from fowtio.study.forms.kinds import TEXT, WORDS, choice, number
 from fowtio.study.load_case_table import table_rows
+from fowtio.study.schemas.kinds import TEXT, WORDS, choice, number
+from fowtio.study.schemas.schema import Schema, TableSchema, entries, entry, read_table
 from fowtio.study.study_file import DesignLimits
 from model.sizing.components import COMPONENTS
 
@@ -124,9 +124,9 @@ class MooringSettings(DesignLimits):
         return SOURCES[name] if is_default else "given by the user"
 
 
-STRENGTH_FILE = Form(
+STRENGTH_FILE = Schema(
     what="table of line strengths",
-    sections={"": (FormTable("lines", "rows", "lines", entries(LineSpecification), minimum=1),)},
+    sections={"": (TableSchema("lines", "rows", "lines", entries(LineSpecification), minimum=1),)},
 )
 
 

@@ -33,8 +33,8 @@ from fowtio.openfast.report import deck_changes
 from fowtio.parallel import workers
 from fowtio.progress import Progress, entry_point
 from fowtio.study.building.model import build
-from fowtio.study.forms.writing import form_text
 from fowtio.study.load_cases import load_case_row
+from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study, load
 from model.environment.sea import SeaState
 
@@ -367,7 +367,7 @@ def _write_study(
         states.append(load_case_row(case))
     values = {"deck": relative_path(deck.path, folder), "linearisations": rows, "cases": states}
     title = f"Linearisations of {deck.path.name} (fowtio linearise rewrites this file; edit a copy)"
-    return write_file(inside(folder, "linearised.fowt"), form_text(STUDY_FILE, title, values))
+    return write_file(inside(folder, "linearised.fowt"), text_by_schema(STUDY_FILE, title, values))
 
 
 def _alerts(

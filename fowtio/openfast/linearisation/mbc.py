@@ -10,7 +10,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING, Alert, counted
+from fowtio.alerts import INFO, WARNING, Alert, with_count
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.fast7 import read_records
 from fowtio.formats.text import find_paths
@@ -246,7 +246,7 @@ def _alerts(point: AveragedPoint, record: Linearisation) -> Iterator[Alert]:
     for code, message, remedy in (*(_sampling(point, record) if turning else ()), *_growth(point)):
         yield Alert(severity=WARNING, code=code, message=f"{point.label}: {message}", remedy=remedy)
     if lost := sum(record.D.shape) - sum(point.state_space.D.shape):
-        text = f"Left out because only some blades have them: {counted(lost, 'signal')}."
+        text = f"Left out because only some blades have them: {with_count(lost, 'signal')}."
         yield Alert(severity=INFO, code="assumption", message=text)
 
 
@@ -256,7 +256,7 @@ def _sampling(point: AveragedPoint, record: Linearisation) -> Iterator[tuple[str
     if remaining > _MAX_HARMONIC:
         yield (
             "azimuths",
-            f"the average of {counted(len(point.azimuths), 'azimuth')} retains "
+            f"the average of {with_count(len(point.azimuths), 'azimuth')} retains "
             f"{100 * remaining:.0f} % of the {point.blades}P variation.",
             "Linearise at four or more equally spaced azimuths.",
         )

@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import counted, notes_of
+from fowtio.alerts import notes_of, with_count
 from fowtio.formats.matlab import write_mat
 from fowtio.openfast.linearisation.linearise import Linearisations, LinearisedPoint
 from fowtio.openfast.linearisation.mbc import AveragedPoint, MbcResult
@@ -92,7 +92,7 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
         alerts=result.alerts,
         cover=Cover(
             kind="Modal analysis of linearisation files",
-            origin=counted(len(files), "linearisation file"),
+            origin=with_count(len(files), "linearisation file"),
             lead=_MBC_LEAD,
             inputs=files,
         ),

@@ -36,7 +36,7 @@ from model.reuse import shared_results
 
 __all__ = [
     "all_alerts",
-    "assembly_alerts",
+    "operating_point_alerts",
     "input_alerts",
     "loads_alerts",
     "model_alerts",
@@ -138,9 +138,14 @@ def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, 
     return tuple(by_severity(_merged(out)))
 
 
-def assembly_alerts(assembly: OperatingPoints) -> tuple[Alert, ...]:
-    """Return the `model_alerts` of an assembly."""
-    return model_alerts(assembly.model, assembly.cases, assembly.points, assembly.settings)
+def operating_point_alerts(operating_points: OperatingPoints) -> tuple[Alert, ...]:
+    """Return the `model_alerts` of operating points."""
+    return model_alerts(
+        operating_points.model,
+        operating_points.cases,
+        operating_points.points,
+        operating_points.settings,
+    )
 
 
 def all_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:

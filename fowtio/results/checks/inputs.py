@@ -1,4 +1,4 @@
-"""Alerts for the inputs that do not reach the results; see `fowtio.formats.deck.account`."""
+"""Alerts for the inputs that do not reach the results; see `fowtio.formats.deck.coverage`."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_model, turbine_table
-from fowtio.formats.deck.account.entries import UNKNOWN, UNREAD, Entry
-from fowtio.formats.deck.account.rules import NO_EFFECT, NOT_MODELLED, PARTS, ROTOR_MODES, USED
+from fowtio.formats.deck.coverage.entries import UNKNOWN, UNREAD, Entry
+from fowtio.formats.deck.coverage.rules import NO_EFFECT, NOT_MODELLED, PARTS, ROTOR_MODES, USED
 from fowtio.study.building.source import Source
 from model.turbine.structure.blade import BLADE_MODES
 
@@ -22,7 +22,7 @@ _WARNINGS = {  # by state: code, start of the message, remedy
 }
 
 
-def applied_account(model: Model, cases: Sequence[LoadCase]) -> list[Entry]:
+def applied_coverage(model: Model, cases: Sequence[LoadCase]) -> list[Entry]:
     """Return all inputs of a model; those of a part that no load case uses have no effect."""
     if model.source is None:
         return []

@@ -47,21 +47,27 @@ def encoded(values: np.ndarray, power: int = 1) -> dict[str, Any]:
     return {"shape": values.shape, "scale": _rounded(scale), "power": power, "data": text}
 
 
-def design_data(assembly: OperatingPoints, groups: Sequence[Variations]) -> dict[str, Any]:
+def design_data(operating_points: OperatingPoints, groups: Sequence[Variations]) -> dict[str, Any]:
     """Solve all slider positions of one design, and return them in SI units.
 
     A position for which `fowtio run` would report no statistics is omitted, with the reason.
     """
-    model, points = assembly.model, []
+    model, points = operating_points.model, []
     operating: dict[tuple[OperatingPoint, bytes], LoadCaseResult] = {}
-    known = {item.case: item for item in assembly.loads} if isinstance(assembly, Results) else {}
+    known = (
+        {item.case: item for item in operating_points.case_results}
+        if isinstance(operating_points, Results)
+        else {}
+    )
     for group in groups:
         omitted: list[str] = []
         results, solved = [known[case] for case in group if case in known], []
         if further := [case for case in group if case not in known]:
-            results += _solvable(assembly, further, omitted)
+            results += _solvable(operating_points, further, omitted)
         # Later groups reuse these operating points and their rotor simulations.
-        assembly = replace(assembly, points=(*assembly.points, *{r.point for r in results}))
+        operating_points = replace(
+            operating_points, points=(*operating_points.points, *{r.point for r in results})
+        )
         alerts = all_alerts(model, results)
         for result in results:
             case_alerts = concerning(alerts, [result.case.name])
@@ -80,8 +86,8 @@ def design_data(assembly: OperatingPoints, groups: Sequence[Variations]) -> dict
         points.append(_description(group) | {"solved": solved, "omitted": omitted})
     return {
         "title": origin(model)["title"],
-        "settings": assembly.settings,
-        "duration": assembly.settings.duration,
+        "settings": operating_points.settings,
+        "duration": operating_points.settings.duration,
         "points": points,
         "operating": [_operating_point(result) for result in operating.values()],
         "scene": _scene(model),
@@ -89,18 +95,18 @@ def design_data(assembly: OperatingPoints, groups: Sequence[Variations]) -> dict
 
 
 def _solvable(
-    assembly: OperatingPoints, cases: Sequence[LoadCase], omitted: list[str]
+    operating_points: OperatingPoints, cases: Sequence[LoadCase], omitted: list[str]
 ) -> Iterator[LoadCaseResult]:
     """Yield the results of load cases; those that fail are found by bisection and listed."""
     try:
-        assembly = assembly.with_cases(cases)
-        yield from solve_cases(assembly)
+        operating_points = operating_points.with_cases(cases)
+        yield from solve_cases(operating_points)
     except (CaseError, CheckError, ModelError) as error:
         if len(cases) == 1:
             omitted.append(f"Omitted: {cases[0].name}. {error}")
         else:
-            yield from _solvable(assembly, cases[: len(cases) // 2], omitted)
-            yield from _solvable(assembly, cases[len(cases) // 2 :], omitted)
+            yield from _solvable(operating_points, cases[: len(cases) // 2], omitted)
+            yield from _solvable(operating_points, cases[len(cases) // 2 :], omitted)
 
 
 def _description(group: Variations) -> dict[str, Any]:
@@ -126,7 +132,7 @@ def _response(result: LoadCaseResult) -> dict[str, Any]:
             statistics.std,
             statistics.maximum,
             statistics.minimum,
-            statistics.equivalent,
+            statistics.equivalent_range,
         ]
     )
     data = {

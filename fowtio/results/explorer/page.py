@@ -13,7 +13,7 @@ import jinja2
 
 from fowtio import __version__
 from fowtio.alerts import require_plausible
-from fowtio.analysis.load_case_points import OperatingPoints, as_assembly
+from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points
 from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
 from fowtio.errors import ModelError
@@ -21,7 +21,7 @@ from fowtio.progress import entry_point
 from fowtio.report.quantities import display_unit, panel_label
 from fowtio.report.serialise import plain
 from fowtio.resources import template_folder
-from fowtio.results.checks import assembly_alerts
+from fowtio.results.checks import operating_point_alerts
 from fowtio.results.explorer.data import design_data
 from fowtio.results.explorer.variations import slider_stops
 from model.values import fingerprint
@@ -63,7 +63,7 @@ def write_explorer(
     models = [models] if isinstance(models, Model | OperatingPoints) else models
     if not 1 <= len(models) <= 2:
         raise ValueError(f"the explorer shows one design or two, not {len(models)}")
-    data = _page_data([as_assembly(model) for model in models], brief)
+    data = _page_data([as_operating_points(model) for model in models], brief)
     designs = data["designs"]
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(template_folder("explorer")),
@@ -80,12 +80,16 @@ def write_explorer(
     return Path(path)
 
 
-def _page_data(assemblies: Sequence[OperatingPoints], brief: bool) -> dict:
-    for assembly in assemblies:
-        require_plausible(assembly_alerts(assembly))
-    cases = {fingerprint(replace(case, line=0)): case for a in assemblies for case in a.cases}
-    groups = slider_stops(assemblies[0].model, list(cases.values()), brief=brief)
-    designs = [design_data(assembly, groups) for assembly in assemblies]
+def _page_data(points_of_designs: Sequence[OperatingPoints], brief: bool) -> dict:
+    for operating_points in points_of_designs:
+        require_plausible(operating_point_alerts(operating_points))
+    cases = {
+        fingerprint(replace(case, line=0)): case
+        for points in points_of_designs
+        for case in points.cases
+    }
+    groups = slider_stops(points_of_designs[0].model, list(cases.values()), brief=brief)
+    designs = [design_data(operating_points, groups) for operating_points in points_of_designs]
     if len({design["title"] for design in designs}) < len(designs):
         for number, design in enumerate(designs, start=1):
             design["title"] = f"{number}: {design['title']}"

@@ -167,15 +167,15 @@ def campbell(model: Model | Study | str | Path, wind_speeds: Sequence[float] = (
     """
     if not isinstance(model, Model):
         model = build(model if isinstance(model, Study) else load(model))
-    return assembly_campbell(modal_points(model, wind_speeds))
+    return campbell_of_points(modal_points(model, wind_speeds))
 
 
-def assembly_campbell(assembly: OperatingPoints) -> Campbell:
-    """Return the diagram of all operating points of an assembly."""
-    points = assembly.points
+def campbell_of_points(operating_points: OperatingPoints) -> Campbell:
+    """Return the diagram of all operating points."""
+    points = operating_points.points
     return tracked(
         "fowtio",
-        assembly.model.structure.rotor.blades,
+        operating_points.model.structure.rotor.blades,
         [(p.wind_speed, p.turbine.rotor_speed) for p in points],
         [named_modes(p.modes, p.system.dofs) for p in points],
     )

@@ -10,17 +10,17 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import counted, first_few, has_errors, notes_of
+from fowtio.alerts import first_few, has_errors, notes_of, with_count
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
-from fowtio.formats.deck.account.entries import UNKNOWN, UNREAD, Entry
-from fowtio.formats.deck.account.rules import NO_EFFECT, NOT_MODELLED, USED
+from fowtio.formats.deck.coverage.entries import UNKNOWN, UNREAD, Entry
+from fowtio.formats.deck.coverage.rules import NO_EFFECT, NOT_MODELLED, USED
 from fowtio.formats.hydro.common import describe_contents
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Rows, Section
 from fowtio.results import tables
-from fowtio.results.checks import assembly_alerts, second_order_sources
-from fowtio.results.checks.inputs import applied_account
+from fowtio.results.checks import operating_point_alerts, second_order_sources
+from fowtio.results.checks.inputs import applied_coverage
 from fowtio.results.inputs import input_files, origin
-from fowtio.results.report.campbell import assembly_campbell, campbell_drawing, campbell_section
+from fowtio.results.report.campbell import campbell_drawing, campbell_of_points, campbell_section
 from fowtio.results.report.members import mode_drawing
 from model.describe import quantity
 from model.dynamics.force import ConstantMatrices
@@ -42,14 +42,14 @@ class NaturalMode:
     shape: Mapping[str, float]
 
 
-def modes_document(assembly: OperatingPoints) -> Document:
+def modes_document(operating_points: OperatingPoints) -> Document:
     """Return the natural modes; the key `modes` has those of the first operating point."""
-    points = [{"wind_speed": p.wind_speed, "modes": mode_data(p)} for p in assembly.points]
+    points = [{"wind_speed": p.wind_speed, "modes": mode_data(p)} for p in operating_points.points]
     note = (
         "periods use the added mass at the frequency of each mode; period_infinite_added_mass_s "
         "uses the infinite-frequency added mass, as a linearisation without radiation memory does"
     )
-    diagram, path = assembly_campbell(assembly), study_path(assembly)
+    diagram, path = campbell_of_points(operating_points), study_path(operating_points)
     data = {
         "units": {"wind_speed": "m/s"},
         "case": path,
@@ -59,20 +59,23 @@ def modes_document(assembly: OperatingPoints) -> Document:
         "campbell": diagram,
     }
     periods = [
-        tables.natural_periods(assembly, without_memory=True),
-        tables.published_periods(assembly),
+        tables.natural_periods(operating_points, without_memory=True),
+        tables.published_periods(operating_points),
     ]
     return replace(
-        _model_document(assembly, data),
-        summary=[tables.periods_by_point(assembly), tables.damping_by_point(assembly)],
+        _model_document(operating_points, data),
+        summary=[
+            tables.periods_by_point(operating_points),
+            tables.damping_by_point(operating_points),
+        ],
         name="modes",
-        title=origin(assembly.model)["title"],
+        title=origin(operating_points.model)["title"],
         cover=Cover(
             kind="Natural modes",
             origin=path.name if path else "Python model",
             lead="These are the modes of the coupled floating turbine about its mean position. The"
             " damping excludes viscous drag, which depends on the sea state.",
-            inputs=input_files(assembly.model),
+            inputs=input_files(operating_points.model),
         ),
         sections=[
             campbell_section(diagram),
@@ -81,14 +84,14 @@ def modes_document(assembly: OperatingPoints) -> Document:
         sheets=[("Campbell", diagram.tables()), ("Natural periods", periods)],
         drawings=lambda: [
             campbell_drawing(diagram),
-            *(mode_drawing(point) for point in assembly.points[:1] if point.system.hull),
+            *(mode_drawing(point) for point in operating_points.points[:1] if point.system.hull),
         ],
     )
 
 
-def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
+def check_document(operating_points: OperatingPoints, inputs: bool = False) -> Document:
     """Return the contents of a study, and its contributions or the state of all its `inputs`."""
-    source = assembly.model.source
+    source = operating_points.model.source
     units = {
         "mass": "kg, kg m, kg m2",
         "stiffness": "N/m, N, N m",
@@ -99,22 +102,24 @@ def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
         "gravity": "m/s2",
     }
     data = {
-        "files": source.deck.files if source and source.deck else input_files(assembly.model),
-        **{key: getattr(assembly.model, key) for key in ("depth", "density", "gravity")},
-        "metacentric_heights": assembly.model.metacentric_heights,
-        "hydrostatics": assembly.model.hydro.contents.stiffness,
+        "files": source.deck.files
+        if source and source.deck
+        else input_files(operating_points.model),
+        **{key: getattr(operating_points.model, key) for key in ("depth", "density", "gravity")},
+        "metacentric_heights": operating_points.model.metacentric_heights,
+        "hydrostatics": operating_points.model.hydro.contents.stiffness,
         "units": units,
-        "case": study_path(assembly),
-        "frequencies": len(assembly.model.hydro.omega),
-        "headings": np.asarray(assembly.model.hydro.heading).size,
-        "drag_elements": len(assembly.points[0].system.drag),
-        "states": [s.name for s in assembly.cases],
-        "operating_points": [_contributions(p) for p in assembly.points],
+        "case": study_path(operating_points),
+        "frequencies": len(operating_points.model.hydro.omega),
+        "headings": np.asarray(operating_points.model.hydro.heading).size,
+        "drag_elements": len(operating_points.points[0].system.drag),
+        "states": [s.name for s in operating_points.cases],
+        "operating_points": [_contributions(p) for p in operating_points.points],
     }
-    summary: list[Block] = [model_contents(assembly), tables.conditions(assembly)]
-    summary.append(tables.mass_and_stiffness(assembly))
+    summary: list[Block] = [model_contents(operating_points), tables.conditions(operating_points)]
+    summary.append(tables.mass_and_stiffness(operating_points))
     details: list[Block] = []
-    entries = applied_account(assembly.model, assembly.cases)
+    entries = applied_coverage(operating_points.model, operating_points.cases)
     distinct = {(entry.state, entry.module, entry.name) for entry in entries}
     data["input_counts"] = counts = dict(
         Counter(state for state, _, _ in sorted(distinct, reverse=True))
@@ -126,10 +131,15 @@ def check_document(assembly: OperatingPoints, inputs: bool = False) -> Document:
     if inputs:
         data["inputs"] = [entry._asdict() for entry in entries]
         summary += _input_lists(entries)
-    for point in () if inputs else assembly.points:
-        details += [tables.subtracted_parts(assembly, point), tables.contributions(assembly, point)]
-    title = f"{study_path(assembly)}: {origin(assembly.model)['title']}"
-    return replace(_model_document(assembly, data), title=title, summary=summary, details=details)
+    for point in () if inputs else operating_points.points:
+        details += [
+            tables.subtracted_parts(operating_points, point),
+            tables.contributions(operating_points, point),
+        ]
+    title = f"{study_path(operating_points)}: {origin(operating_points.model)['title']}"
+    return replace(
+        _model_document(operating_points, data), title=title, summary=summary, details=details
+    )
 
 
 def _input_lists(entries: Sequence[Entry]) -> Iterator[Bullets]:
@@ -151,8 +161,8 @@ def _input_lists(entries: Sequence[Entry]) -> Iterator[Bullets]:
         yield Bullets(f"{first_few(names)} [line]", items)
 
 
-def _model_document(assembly: OperatingPoints, data: dict) -> Document:
-    alerts = assembly_alerts(assembly)
+def _model_document(operating_points: OperatingPoints, data: dict) -> Document:
+    alerts = operating_point_alerts(operating_points)
     return Document(
         alerts=alerts,
         data=data | {"notes": [*notes_of(alerts), *data.get("notes", ())]},
@@ -161,14 +171,18 @@ def _model_document(assembly: OperatingPoints, data: dict) -> Document:
     )
 
 
-def study_path(assembly: OperatingPoints) -> Path | None:
+def study_path(operating_points: OperatingPoints) -> Path | None:
     """Return the study file; None for a model that was written in Python."""
-    return assembly.model.source.study.path if assembly.model.source else None
+    return operating_points.model.source.study.path if operating_points.model.source else None
 
 
-def model_contents(assembly: OperatingPoints) -> Rows:
+def model_contents(operating_points: OperatingPoints) -> Rows:
     """Return the water, hydrodynamics, mooring and degrees of freedom of a study."""
-    model, hydro, system = assembly.model, assembly.model.hydro, assembly.points[0].system
+    model, hydro, system = (
+        operating_points.model,
+        operating_points.model.hydro,
+        operating_points.points[0].system,
+    )
     assert model.source is not None
     deck = model.source.deck
     water = (
@@ -185,14 +199,14 @@ def model_contents(assembly: OperatingPoints) -> Rows:
     rows = [
         ("deck", f"{deck.path.name}, {len(deck.files)} files" if deck else "none"),
         ("water", water),
-        ("hydrodynamics", f"{omega}, {counted(headings, 'heading')}"),
+        ("hydrodynamics", f"{omega}, {with_count(headings, 'heading')}"),
         *describe_contents(hydro),
         ("second-order waves", "; ".join(second_order_sources(model)) or "none"),
         ("drag elements", drag),
         ("moorings", lines),
         (
             "degrees of freedom",
-            ", ".join(dict.fromkeys(d for p in assembly.points for d in p.system.dofs)),
+            ", ".join(dict.fromkeys(d for p in operating_points.points for d in p.system.dofs)),
         ),
     ]
     if consistency := consistency_text(hydro):

@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import counted, has_errors, notes_of, plausibility
+from fowtio.alerts import has_errors, notes_of, plausibility, with_count
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint
 from fowtio.atomic import slug
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
@@ -38,12 +38,12 @@ def farm_document(results: FarmResults, name: str) -> Document:
 
     The name is that of the report, without suffix.
     """
-    farm, source, loads = results.farm, results.farm.source, results.loads
+    farm, source, loads = results.farm, results.farm.source, results.case_results
     assert source is not None
     layout, periods, offsets = _layout(results), _periods(results), _offsets(results)
     anchors = _anchors(results)
     summary = [_key_figures(results), *map(_tensions, loads)] if loads else []
-    lines = counted(len(farm.mooring.line_names) if farm.mooring else 0, "line")
+    lines = with_count(len(farm.mooring.line_names) if farm.mooring else 0, "line")
     return Document(
         title=source.study.title,
         alerts=results.alerts,
@@ -57,7 +57,7 @@ def farm_document(results: FarmResults, name: str) -> Document:
             kind="Frequency-domain analysis of a floating wind farm",
             origin=source.study.path.name,
             commission=source.study.commission,
-            lead=f"{counted(len(farm.floaters), 'floating turbine')} with {lines} in the shared "
+            lead=f"{with_count(len(farm.floaters), 'floating turbine')} with {lines} in the shared "
             "moorings. Wakes and hydrodynamic interaction are not modelled.",
             verdicts=[plausibility(results.alerts)],
             tables=summary[:1],
@@ -236,7 +236,7 @@ def _tensions(item: FarmCaseResult) -> Table | None:
     if (tensions := item.tensions) is None:
         return None
     values = np.array(
-        [tensions.mean, tensions.std, tensions.maximum, tensions.minimum, tensions.equivalent]
+        [tensions.mean, tensions.std, tensions.maximum, tensions.minimum, tensions.equivalent_range]
     )
     return Table(
         name=f"tensions_{slug(item.case.name)}",

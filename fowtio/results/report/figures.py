@@ -39,7 +39,9 @@ _TOGETHER = 8  # curves in one panel; with more, a figure for every operating po
 _PERIODS = 3.0, 35.0  # s, of linear transfer functions
 
 
-def drawings(assembly: OperatingPoints, loads: Sequence[LoadCaseResult]) -> Iterator[Drawing]:
+def drawings(
+    operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]
+) -> Iterator[Drawing]:
     """Give all figures of a study, one after the other."""
     tensions = tension_names(loads[0].channels.names)
     for where, transfers in _in_waves(loads):
@@ -50,8 +52,8 @@ def drawings(assembly: OperatingPoints, loads: Sequence[LoadCaseResult]) -> Iter
         yield _rao_wind(loads)
     for item in loads:
         yield _spectra(item)
-    yield draw_scene(model_scene(assembly.model))
-    yield coefficient_drawing(assembly.model.hydro)
+    yield draw_scene(model_scene(operating_points.model))
+    yield coefficient_drawing(operating_points.model.hydro)
 
 
 def _in_waves(loads: Sequence[LoadCaseResult]) -> list[tuple[str, list[Curves]]]:

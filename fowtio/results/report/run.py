@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import counted, has_errors, notes_of, plausibility
+from fowtio.alerts import has_errors, notes_of, plausibility, with_count
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.members import member_stresses
 from fowtio.analysis.results import LoadCaseResult
@@ -112,7 +112,7 @@ def write_results(
     >>> files = fowtio.write_results(fowtio.analyse(model), "results/oc4", figures=False)
     """
     require_type("results", results, StudyResults, "what fowtio.analyse returns")
-    if not results.loads:
+    if not results.case_results:
         raise ValueError("there are no results to write: no load cases were solved")
     document = run_document(results, sheets=sheets)
     if not report:
@@ -122,7 +122,7 @@ def write_results(
 
 def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
     """Return the results of a study. If every load case has an error, there is nothing to write."""
-    loads, source, names = results.loads, results.model.source, origin(results.model)
+    loads, source, names = results.case_results, results.model.source, origin(results.model)
     document = Document(
         title=names["title"],
         alerts=results.alerts,
@@ -182,8 +182,8 @@ def _lead(results: StudyResults) -> str:
     """Return in two sentences what was analysed."""
     model = results.model
     count = len(model.mooring.line_names) if model.mooring else 0
-    lines = f", with {counted(count, 'mooring line')}" if count else ""
-    names = [item.case.name for item in results.loads]
+    lines = f", with {with_count(count, 'mooring line')}" if count else ""
+    names = [item.case.name for item in results.case_results]
     cases = f"the load case {names[0]!r}" if len(names) == 1 else f"{len(names)} load cases"
     return (
         f"The turbine has a rotor diameter of {model.rotor.diameter:.4g} m. Its floater displaces"
@@ -195,17 +195,20 @@ def _lead(results: StudyResults) -> str:
 
 def _member_checks(results: StudyResults) -> list[MemberCheck]:
     """Return the expected maximum stresses in the tubes of an elastic hull."""
-    hull, stresses = results.model.hull, list(filter(None, map(member_stresses, results.loads)))
+    hull, stresses = (
+        results.model.hull,
+        list(filter(None, map(member_stresses, results.case_results))),
+    )
     if hull is None or not stresses:
         return []
-    cases = [item.case for item in results.loads]
+    cases = [item.case for item in results.case_results]
     return strength_checks(hull.frame, stack(stresses).largest, cases, YIELD_STRENGTH)
 
 
 def _drawings(results: StudyResults, members: Sequence[MemberCheck]) -> Iterator[Drawing]:
     from fowtio.results.report.figures import drawings  # loads matplotlib
 
-    yield from drawings(results, results.loads)
+    yield from drawings(results, results.case_results)
     if hull := results.model.hull:
         yield mode_drawing(results.points[0])
         if members:
@@ -214,7 +217,7 @@ def _drawings(results: StudyResults, members: Sequence[MemberCheck]) -> Iterator
 
 def _sections(results: StudyResults, members: Sequence[MemberCheck]) -> list[Section]:
     """Return the sections of the report; the workbook has the further tables."""
-    loads = results.loads
+    loads = results.case_results
     periods = [tables.natural_periods(results), tables.damping_with_drag(loads)]
     terms = tables.mass_and_stiffness(results)
     assumptions = Bullets("Assumptions", tables.assumptions(results))
@@ -233,7 +236,7 @@ def _sections(results: StudyResults, members: Sequence[MemberCheck]) -> list[Sec
 
 
 def _load_case_section(item: LoadCaseResult) -> Section:
-    name, iterations = item.case.name, counted(int(item.response.iterations), "iteration")
+    name, iterations = item.case.name, with_count(int(item.response.iterations), "iteration")
     text = f"{tables.conditions_label(item.case)}. Drag converged in {iterations}."
     hertz = item.omega / (2 * np.pi)
     text += f" The grid has {len(hertz)} frequencies from {hertz[0]:.3g} to {hertz[-1]:.3g} Hz."
@@ -244,9 +247,9 @@ def _load_case_section(item: LoadCaseResult) -> Section:
     )
 
 
-def _cards(assembly: OperatingPoints, loads: Sequence[LoadCaseResult]) -> list[Card]:
+def _cards(operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]) -> list[Card]:
     """Return the key numbers: natural periods, expected maximum motions and loads."""
-    first = assembly.points[0]
+    first = operating_points.points[0]
     where = first.label
     hertz = dict(zip(first.modes.names, first.modes.frequency / (2 * np.pi), strict=True))
     out = [
@@ -274,9 +277,9 @@ def _cards(assembly: OperatingPoints, loads: Sequence[LoadCaseResult]) -> list[C
     return out
 
 
-def _description(assembly: OperatingPoints) -> Rows:
+def _description(operating_points: OperatingPoints) -> Rows:
     """Return the main data of turbine, floater and site."""
-    model = assembly.model
+    model = operating_points.model
     structure, tower, hydro = model.structure, model.tower, model.hydro
     values = (
         ("Rotor diameter", structure.rotor.diameter, "m"),
@@ -292,14 +295,16 @@ def _description(assembly: OperatingPoints) -> Rows:
     if model.mooring is not None:
         rows.append(("Mooring lines", str(len(model.mooring.line_names))))
     signals = ROTOR_SIGNALS[1:]  # unknowns of the closed loop; only the speed is a motion
-    dofs = (dof for point in assembly.points for dof in point.system.dofs if dof not in signals)
+    dofs = (
+        dof for point in operating_points.points for dof in point.system.dofs if dof not in signals
+    )
     rows.append(("Degrees of freedom", dof_list(dofs)))
     return Rows("Main data", rows)
 
 
 def _data(results: StudyResults) -> dict:
     """Return the load cases without errors as data; the top level repeats the first one."""
-    loads = results.loads
+    loads = results.case_results
     cases = {item.case.name: load_case_data(item) for item in loads}
     common = {
         "case": study_path(results),

@@ -38,7 +38,7 @@ def workbook_sheets(
     results: StudyResults, *, spectra: bool = False
 ) -> list[tuple[str, Sequence[Table] | Numbers]]:
     """Return name and content of every sheet, with `spectra` also of those of RAOs and PSDs."""
-    loads = results.loads
+    loads = results.case_results
     contents: dict[str, Table | Numbers | None] = {
         "Summary": tables.summary(loads),
         "Load cases": tables.conditions(results),

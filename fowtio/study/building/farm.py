@@ -14,7 +14,7 @@ from fowtio.analysis.farm.model import Farm, Floater, placement
 from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.model import Model
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.deck.account.entries import Entry, file_account
+from fowtio.formats.deck.coverage.entries import Entry, file_coverage
 from fowtio.formats.deck.farm import FarmDeck
 from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
 from fowtio.formats.openfast.input import read_input
@@ -162,7 +162,7 @@ def _alert(message: str, remedy: str) -> Alert:
 def _shared_mooring(
     path: Path | None, floaters: Sequence[Floater]
 ) -> tuple[MooringSystem | None, tuple[Entry, ...]]:
-    """Return the moorings of a MoorDyn file, and the account of its inputs."""
+    """Return the moorings of a MoorDyn file, and the input coverage."""
     if path is None:
         return None, ()
     if (kind := recognise(path)) is not MOORDYN:
@@ -170,4 +170,4 @@ def _shared_mooring(
     water = {name: getattr(floaters[0].model, name) for name in ("depth", "density", "gravity")}
     with recording() as record:
         mooring = moordyn_mooring(MOORDYN.read(path), **water, **placement(floaters))
-    return mooring, file_account(path, MOORDYN, record)
+    return mooring, file_coverage(path, MOORDYN, record)

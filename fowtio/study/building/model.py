@@ -12,8 +12,8 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model, ModelOptions
 from fowtio.errors import CaseError, CheckError, Problem
-from fowtio.formats.deck.account.entries import Entry, account, file_account, omissions
-from fowtio.formats.deck.account.rules import NO_EFFECT
+from fowtio.formats.deck.coverage.entries import Entry, file_coverage, input_coverage, omissions
+from fowtio.formats.deck.coverage.rules import NO_EFFECT
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.qtf import (
     NoSecondOrderFile,
@@ -67,7 +67,7 @@ _FAST_FORCES = "sum-frequency wave forces, which excite tower modes and tendons"
 def build(study: Study) -> Model:
     """Read all files that a study names; see `fowtio.build` for the errors."""
     study.require_one_floater()
-    with recording() as record:  # notes which inputs the readers take, for the account
+    with recording() as record:  # notes which inputs the readers take, for the input coverage
         model = _read(study)
     assert model.source is not None
     inputs, files = _inputs(model.source, record), tuple(dict.fromkeys(record.files))
@@ -105,25 +105,25 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
     of_study = given(YawSpr=parts.yaw_stiffness)
     entries: tuple[Entry, ...] = ()
     if deck is not None:
-        entries = account(
+        entries = input_coverage(
             "main", deck.path, record, has_controller=deck.has_controller, of_study=of_study
         )
     elif parts.elastodyn:
-        entries = account("elastodyn", parts.elastodyn, record, of_study=of_study)
+        entries = input_coverage("elastodyn", parts.elastodyn, record, of_study=of_study)
     if parts.aerodyn:
-        entries += account("aerodyn", parts.aerodyn, record)
+        entries += input_coverage("aerodyn", parts.aerodyn, record)
     entries += tuple(e for e in _of_linearised_decks(source, record) if e not in entries)
 
     # A controller or a mooring system of the study replaces that of the deck.
     if parts.has_controller:
         entries = tuple(_without_controller(entries))
     if parts.controller:
-        entries += account("rosco", parts.controller, record)
+        entries += input_coverage("rosco", parts.controller, record)
     if parts.mooring is None:
         return entries
     mooring_modules = ("map", "moordyn", "feamooring")
     others = [e for e in entries if e.module not in mooring_modules and e.part != "mooring"]
-    return (*others, *file_account(parts.mooring, mooring_format(parts.mooring), record))
+    return (*others, *file_coverage(parts.mooring, mooring_format(parts.mooring), record))
 
 
 def _without_controller(entries: Sequence[Entry]) -> Iterator[Entry]:
@@ -139,7 +139,7 @@ def _of_linearised_decks(source: Source, record: Recording) -> dict[Entry, None]
     """Return the omissions of the LinDecks in the parts that are subtracted from their files."""
     paths = (entry.deck or deck_beside(entry.files[0]) for entry in source.study.linearisations)
     read = dict.fromkeys(path for path in paths if path and path in record.taken)
-    omitted = (entry for path in read for entry in omissions(account("main", path, record)))
+    omitted = (entry for path in read for entry in omissions(input_coverage("main", path, record)))
     return dict.fromkeys(e for e in omitted if e.part in ("always", "platform") and not e.minor)
 
 

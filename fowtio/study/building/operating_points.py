@@ -40,7 +40,10 @@ def check_study(path: Study | str | Path) -> OperatingPoints:
         For input that cannot be used.
     """
     study = path if isinstance(path, Study) else load(path)
-    assembly = assemble_study(study)
-    used = {case.wind_speed for case in assembly.cases if case.parked is None}
+    operating_points = assemble_study(study)
+    used = {case.wind_speed for case in operating_points.cases if case.parked is None}
     unused = [steady_case(e.wind_speed) for e in study.linearisations if e.wind_speed not in used]
-    return replace(assembly.with_cases([*assembly.cases, *unused]), cases=assembly.cases)
+    return replace(
+        operating_points.with_cases([*operating_points.cases, *unused]),
+        cases=operating_points.cases,
+    )

@@ -17,7 +17,7 @@ from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.mooring.feamooring import FEAMOORING, feamooring_mooring
 from fowtio.formats.mooring.map import MAP, map_mooring
 from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
-from fowtio.study.forms.form import Value
+from fowtio.study.schemas.schema import Value
 from fowtio.study.study_file import STUDY_FILE, Study
 from fowtio.study.turbine.lin_files import LinFiles
 from fowtio.study.turbine.structure import (

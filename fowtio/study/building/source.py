@@ -8,7 +8,7 @@ from pathlib import Path
 from fowtio.alerts import Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.formats.deck.account.entries import Entry
+from fowtio.formats.deck.coverage.entries import Entry
 from fowtio.formats.deck.deck import Deck
 from fowtio.study.obstacles import why_no_operation
 from fowtio.study.study_file import Study

@@ -18,16 +18,16 @@ import numpy as np
 from fowtio.errors import CaseError, FormatError, Problem
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.text import read_text
-from fowtio.study.forms.form import (
+from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, Kind, choice, nearest, number, numbers
+from fowtio.study.schemas.schema import (
     REQUIRED,
     Contents,
-    Form,
+    Schema,
     Value,
     check_mapping,
     defaults_of,
     line_of,
 )
-from fowtio.study.forms.kinds import FILE, FLAG, LENGTH, Kind, choice, nearest, number, numbers
 from model.sizing.families import barge, ring, semisubmersible, spar, tension_leg_platform
 from model.sizing.hull import Hull
 from model.sizing.lines import Water
@@ -144,7 +144,7 @@ _SHAPES = {
     ),
 }
 HULLS = {
-    kind: Form(what=f"hull file of kind {kind}", sections={"": values})
+    kind: Schema(what=f"hull file of kind {kind}", sections={"": values})
     for kind, values in _SHAPES.items()
 }
 _SHALLOWEST = 0.15  # k h; below 0.14 Capytaine 3.0 has no Green function of finite depth
@@ -250,9 +250,9 @@ _MOORING = (
     ),
 )
 TABLES = {
-    "platform": Form(what="table [platform]", sections={"platform": _PLATFORM}),
-    "mooring": Form(what="table [mooring]", sections={"mooring": _MOORING}),
-    "bem": Form(what="table [bem]", sections={"bem": _BEM}),
+    "platform": Schema(what="table [platform]", sections={"platform": _PLATFORM}),
+    "mooring": Schema(what="table [mooring]", sections={"mooring": _MOORING}),
+    "bem": Schema(what="table [bem]", sections={"bem": _BEM}),
 }
 
 
@@ -297,8 +297,8 @@ def read_hull(
     structure_problems = _wrong_tables(path, data, text) | _misplaced(path, kind, data, text)
     data = {name: value for name, value in data.items() if name not in structure_problems}
     tables = {
-        name: check_mapping(form, path, data.pop(name, {}), _lines_of(text, name))
-        for name, form in TABLES.items()
+        name: check_mapping(schema, path, data.pop(name, {}), _lines_of(text, name))
+        for name, schema in TABLES.items()
     }
     shape = check_mapping(HULLS[kind], path, data, _lines_of(text, ""))
     checked = [shape, *tables.values()]
@@ -360,13 +360,13 @@ def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: flo
 def hull_dimensions(path: str | Path) -> dict[str, tuple[float, str]]:
     """Numbers of a hull file with their units, by name; those of a table as "table.name"."""
     data = tomllib.loads(read_text(Path(path)))
-    forms = {"": HULLS[read_hull(path).kind], **TABLES}
+    schemas = {"": HULLS[read_hull(path).kind], **TABLES}
     return {
         ".".join(filter(None, (table, name))): (float(value), item.kind.unit)
-        for table, form in forms.items()
+        for table, schema in schemas.items()
         for name, value in (data.get(table, {}) if table else data).items()
         if isinstance(value, int | float) and not isinstance(value, bool)
-        if isinstance(item := form.items()[name], Value)
+        if isinstance(item := schema.items()[name], Value)
     }
 
 
@@ -415,7 +415,7 @@ def _misplaced(path: Path, kind: str, data: Mapping[str, Any], text: str) -> dic
     """Return the problems of values that stand above the table to which they belong."""
     out = {}
     for name in data.keys() - HULLS[kind].items().keys():
-        table = next((t for t, form in TABLES.items() if name in form.items()), None)
+        table = next((t for t, schema in TABLES.items() if name in schema.items()), None)
         if table:
             words = f"{name} belongs to the table [{table}]; write it below that line"
             out[name] = Problem(words, path, _line_of(name, text))

@@ -146,11 +146,13 @@ class LinearisedTurbine:
                 f"the flexible blades in {self.files.name} are not in equilibrium, which distorts"
                 f" the effect of the blade pitch in a closed loop; linearise with {advice}"
             )
-        by_torque = reindex(self._separation.forces[:, TORQUE], derivatives.dofs, turbine.dofs)
+        torque_derivative = reindex(
+            self._separation.forces[:, TORQUE], derivatives.dofs, turbine.dofs
+        )
         return FreeRotor(
             turbine=turbine,
             structure=self._known.structure,
-            by_torque=by_torque @ self._to_still_water.motion(turbine.dofs),
+            torque_derivative=torque_derivative @ self._to_still_water.motion(turbine.dofs),
             generator_torque=derivatives.input_point(TORQUE) or 0.0,
             thrust=self._mean_load[1],
         )
@@ -371,8 +373,8 @@ class LinearisedTurbine:
         forces = separated.forces * files.free[:, None]
         controls = None
         if files.input_point(PITCH) is not None:
-            by_pitch = forces[:, PITCH] + self._inertia_by_pitch() * files.free
-            controls = PitchInput(self.files.blade_pitch(np.nan), by_pitch)
+            pitch_derivative = forces[:, PITCH] + self._inertia_pitch_derivative() * files.free
+            controls = PitchInput(self.files.blade_pitch(np.nan), pitch_derivative)
         return TurbineMatrices(
             dofs=files.dofs,
             mass=separated.mass,
@@ -387,7 +389,7 @@ class LinearisedTurbine:
             source=self.files.name,
         )
 
-    def _inertia_by_pitch(self) -> np.ndarray:
+    def _inertia_pitch_derivative(self) -> np.ndarray:
         """Return the change (q,) of the inertia forces M a as the pitch turns the blade modes."""
         files = self._derivatives
         known = self._known

@@ -11,13 +11,13 @@ import numpy as np
 
 from fowtio.alerts import require_plausible
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.load_case_points import OperatingPoints, as_assembly, assemble_model
+from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.errors import CaseError, ModelError, Problem, require_type
 from fowtio.formats.series.channels import WAVE
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.progress import Progress, entry_point, log
-from fowtio.results.checks import assembly_alerts
+from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.coefficients import present_value
 from fowtio.study.building.model import build, with_coefficients
 from fowtio.study.parts import DAMPING, Coefficient
@@ -91,8 +91,8 @@ def calibrate(
     wanted = [_parsed(c) for c in ([fit] if isinstance(fit, str | Coefficient) else fit)]
     base = build(_with_table(study, ()))
     assert base.source is not None
-    before = as_assembly(with_coefficients(base, study))
-    require_plausible(assembly_alerts(before))
+    before = as_operating_points(with_coefficients(base, study))
+    require_plausible(operating_point_alerts(before))
     observations = [_observation(before, row) for row in _rows(study)]
     used = _usable(study, observations, chosen)
     free, fixed = _coefficients(study, wanted, used)
@@ -108,8 +108,8 @@ def calibrate(
     def residuals(values: np.ndarray) -> np.ndarray:
         log.info(f"calibration: trial {next(trials)}")
         model = model_of(values.clip(bounds[0]).tolist())
-        assembly = assemble_model(model, [o.case for o in used], study.settings)
-        return np.concatenate([o.residuals(assembly) for o in used])
+        operating_points = assemble_model(model, [o.case for o in used], study.settings)
+        return np.concatenate([o.residuals(operating_points) for o in used])
 
     model_of([c.value for c in free])  # checks the names of the members
     start = np.array([present_value(c, base, base.source.members) for c in free])
@@ -125,7 +125,7 @@ def calibrate(
         coefficients=tuple(fitted),
         estimate=solution,
         fitted_channels={k: o.channels for k, o in enumerate(observations) if o in used and o},
-        changes=tuple(_changes(_rows(marked), observations, before, as_assembly(model))),
+        changes=tuple(_changes(_rows(marked), observations, before, as_operating_points(model))),
         arguments=tuple(_arguments(on, wanted)),
     )
 
@@ -193,12 +193,12 @@ def _marked(study: Study, chosen: Sequence[int]) -> Study:
     )
 
 
-def _observation(assembly: OperatingPoints, row: Row) -> Observation | None:
+def _observation(operating_points: OperatingPoints, row: Row) -> Observation | None:
     if isinstance(row, DecayReference):
-        return DecayObservation(compare_decay(assembly, row))
+        return DecayObservation(compare_decay(operating_points, row))
     if is_solver_file(row.files[0]) or is_frequency_table(row.files[0], row.sheet):
         return None
-    (result,) = solve_cases(assembly, [assembly.named_case(row.case)])
+    (result,) = solve_cases(operating_points, [operating_points.named_case(row.case)])
     observation = RecordObservation(row, reference_records(row, result), result)
     excited = WAVE not in observation.records.origins or is_excited(result, observation.records)
     return observation if excited and observation.channels else None
@@ -259,14 +259,14 @@ def _coefficients(
     return [replace(row, fit=True) for row in free], [replace(row, fit=False) for row in fixed]
 
 
-def _typical_size(row: Coefficient, assembly: OperatingPoints) -> float:
+def _typical_size(row: Coefficient, operating_points: OperatingPoints) -> float:
     """Return the order of magnitude of a coefficient, by which the fit scales it.
 
     It is 1 for drag. With the ratio ζ = TYPICAL_DAMPING, it is 2 ζ m ω for linear damping, and
     2 ζ m / a for quadratic damping, which has the same peak force at the typical amplitude a.
     """
-    point = assembly.points[0]
-    hydro = assembly.model.hydro
+    point = operating_points.points[0]
+    hydro = operating_points.model.hydro
     dof = next((name for name in row.targets if name in point.system.dofs), None)
     if row.kind not in DAMPING or dof is None:
         return 1.0

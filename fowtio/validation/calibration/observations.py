@@ -58,16 +58,16 @@ class DecayObservation:
         """The channel that decays."""
         return [self.decay.channel]
 
-    def residuals(self, assembly: OperatingPoints) -> np.ndarray:
+    def residuals(self, operating_points: OperatingPoints) -> np.ndarray:
         """Return the differences (2,) of the damping ratios, decorrelated."""
-        measured, model = np.transpose([s[-2:] for s in self.statistics(assembly)])
+        measured, model = np.transpose([s[-2:] for s in self.statistics(operating_points)])
         covariance = self.decay.fit.level_covariance + np.diag(MODEL_ERROR * measured) ** 2
         return np.linalg.solve(np.linalg.cholesky(covariance), model - measured)
 
-    def statistics(self, assembly: OperatingPoints) -> Iterator[Statistic]:
+    def statistics(self, operating_points: OperatingPoints) -> Iterator[Statistic]:
         """Yield the damping ratios."""
         fit, channel = self.decay.fit, self.decay.channel
-        model = channel_decay(assembly.point_of(self.case), channel, fit.levels).damping
+        model = channel_decay(operating_points.point_of(self.case), channel, fit.levels).damping
         for level, a, b in zip(("low", "high"), fit.damping(fit.levels), model, strict=True):
             yield Statistic(channel, f"damping, {level} amplitude", "-", a, b)
 
@@ -108,9 +108,9 @@ class RecordObservation:
         small = negligible(std, std, self.initial.model.structure.hub_height)
         return [name for name in names if name in self.channels or (name, "std") not in small]
 
-    def residuals(self, assembly: OperatingPoints) -> np.ndarray:
+    def residuals(self, operating_points: OperatingPoints) -> np.ndarray:
         """Return the errors of σ in all bands over their standard errors."""
-        (result,) = solve_cases(assembly, [self.case])
+        (result,) = solve_cases(operating_points, [self.case])
         errors = []
         for name, (bands, std, sampling) in self._targets.items():
             model = np.sqrt(bands @ self._model(result, name).sum(axis=0))
@@ -118,10 +118,10 @@ class RecordObservation:
             errors.append((model - std) / np.sqrt(variance))
         return np.concatenate(errors)
 
-    def statistics(self, assembly: OperatingPoints) -> Iterator[Statistic]:
+    def statistics(self, operating_points: OperatingPoints) -> Iterator[Statistic]:
         """Yield the prediction of σ, of its part below the waves, and of the mean offset."""
-        unchanged = assembly.model is self.initial.model
-        (result,) = [self.initial] if unchanged else solve_cases(assembly, [self.case])
+        unchanged = operating_points.model is self.initial.model
+        (result,) = [self.initial] if unchanged else solve_cases(operating_points, [self.case])
         weights = integration_weights(result.omega)
         for name in self._reported:
             unit, predicted, series = (

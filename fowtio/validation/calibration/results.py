@@ -11,8 +11,8 @@ import numpy as np
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
-from fowtio.study.forms.writing import EditedFile
 from fowtio.study.parts import COEFFICIENTS, Coefficient
+from fowtio.study.schemas.writing import EditedFile
 from fowtio.study.study_file import STUDY_FILE, Study
 from fowtio.validation.calibration.estimation import ParameterEstimate
 from fowtio.validation.criteria import REPLAY, worst

@@ -25,7 +25,7 @@ from fowtio.study.references import Reference
 from fowtio.study.study_file import load
 from fowtio.validation.inference.report import assumptions
 from fowtio.validation.inference.study import infer_study
-from fowtio.validation.reference.counting import counted
+from fowtio.validation.reference.counting import sample_statistics
 from fowtio.validation.reference.records import (
     STANDARD_CHANNELS,
     Records,
@@ -45,6 +45,7 @@ if TYPE_CHECKING:
 _FREE_PERIOD = 2e6 * np.pi  # s; a longer natural period belongs to a motion without stiffness
 TIME_SERIES = "time series"
 FIGURES = ("mean", "std", "maximum", "minimum", "equivalent")
+_ATTRIBUTES = {figure: figure for figure in FIGURES} | {"equivalent": "equivalent_range"}
 _COHERENT = 0.5  # squared coherence below which an estimated transfer function is noise
 _SEA_BAND = (0.03, 0.5)  # Hz, of the frequencies that describe a sea
 
@@ -149,7 +150,7 @@ def read_source(
     if path.suffix.lower() in (".fowt", ".fst", ".fstf"):
         with prefixed(label):
             results = run_study(path)
-        if not results.loads:
+        if not results.case_results:
             raise ModelError(f"{path}: no load case can be solved; fowtio check {path} says why")
         return _of_results(results.to_xarray(), label, path, "model")
     log.info(f"reading {path}")
@@ -236,7 +237,7 @@ def _of_case(data: xr.Dataset, label: str) -> Side:
         wind_speed=float(data.case_wind_speed),
         names=names,
         units=units,
-        figures={name: data[STATISTIC_KEYS[name]].values for name in FIGURES},
+        figures={name: data[STATISTIC_KEYS[_ATTRIBUTES[name]]].values for name in FIGURES},
         duration=float(data.attrs["statistics_duration"]),
         spectra=curves(values=data.psd.values / (2 * np.pi)),
         transfer=curves(values=to_wave),
@@ -260,12 +261,12 @@ def _of_records(records: Records, label: str) -> Side:
         height, period = _sea(omega, spectra.input_spectrum[1:] / (2 * np.pi))
         rao = np.where(spectra.coherence > _COHERENT, spectra.coherent_rao, np.nan)
         transfer = curves(values=rao[1:])
-    statistics = counted(records.cut_channels[0], records.step, records.names)
+    statistics = sample_statistics(records.cut_channels[0], records.step, records.names)
     names = (*records.names, *(channel.name for channel in records.at_rest))
     figures = {}
     for figure in FIGURES:
         at_rest = [getattr(channel, figure, np.nan) for channel in records.at_rest]
-        figures[figure] = np.append(getattr(statistics, figure), at_rest)
+        figures[figure] = np.append(getattr(statistics, _ATTRIBUTES[figure]), at_rest)
     return Side(
         case=Path(file).stem,
         wave_height=height,
@@ -295,7 +296,7 @@ def _of_spectra(table: FrequencyTable, label: str) -> Side:
     curves = partial(Curves, label=label, omega=table.omega, names=names, units=units)
     energy = sea > 1e-4 * sea.max()
     wave = np.where(energy, sea, np.nan)[:, None]
-    figures = {"std": statistics.std, "equivalent": statistics.equivalent}
+    figures = {"std": statistics.std, "equivalent": statistics.equivalent_range}
     height, period = _sea(table.omega, sea) if sea.any() else (None, None)
     return Side(
         case=Path(table.source).stem,

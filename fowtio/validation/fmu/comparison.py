@@ -17,7 +17,7 @@ from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import log
 from fowtio.validation.evaluation import channel_errors
-from fowtio.validation.reference.counting import counted
+from fowtio.validation.reference.counting import sample_statistics
 from fowtio.validation.reference.records import Records, finding_alerts, records_of
 from fowtio.validation.results import ChannelErrors
 from model.describe import brief_repr, internal
@@ -205,8 +205,8 @@ def _matches(simulation: Simulation, records: Records) -> Iterator[ChannelMatch]
         [np.interp(time, simulation.time, simulation.values[:, k]) for k in outputs]
     )
     errors = channel_errors(
-        counted(simulated, records.step, records.names),
-        counted(recorded, records.step, records.names),
+        sample_statistics(simulated, records.step, records.names),
+        sample_statistics(recorded, records.step, records.names),
         records.datum,
     )
     correlations = np.nan_to_num(correlation(simulated, recorded))

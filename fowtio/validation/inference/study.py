@@ -23,9 +23,9 @@ from fowtio.formats.text import find_paths
 from fowtio.progress import ProgressBar, log
 from fowtio.study import load_cases
 from fowtio.study.building.model import build
-from fowtio.study.forms.writing import EditedFile, form_text
 from fowtio.study.obstacles import why_no_operation
 from fowtio.study.references import REFERENCE_TABLES, Reference
+from fowtio.study.schemas.writing import EditedFile, text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study, load
 from fowtio.validation.inference.conditions import (
     ASSUMED,
@@ -276,7 +276,7 @@ def _study_text(
         ]
     if original.path == original.deck:
         values["deck"] = relative_path(original.path, folder)
-        return form_text(STUDY_FILE, original.title, values)
+        return text_by_schema(STUDY_FILE, original.title, values)
     file = EditedFile(STUDY_FILE, original.path, folder)
     for item in (load_cases.LOAD_CASES, *load_cases.NOISE_BAND, *REFERENCE_TABLES):
         if item.key != "channels":

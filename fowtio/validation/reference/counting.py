@@ -18,7 +18,7 @@ class SampleStatistics:
     Attributes
     ----------
     mean, std : (c,) array
-    equivalent : (c,) array
+    equivalent_range : (c,) array
         DEL at 1 Hz.
     maximum, minimum : (c,) array
         Extremes of a record, averaged over the records.
@@ -26,18 +26,18 @@ class SampleStatistics:
 
     mean: np.ndarray
     std: np.ndarray
-    equivalent: np.ndarray
+    equivalent_range: np.ndarray
     maximum: np.ndarray
     minimum: np.ndarray
 
 
-def counted(series: np.ndarray, step: float, names: Sequence[str]) -> SampleStatistics:
+def sample_statistics(series: np.ndarray, step: float, names: Sequence[str]) -> SampleStatistics:
     """Return the statistics of a time series (t, c) by rainflow counting."""
     mean = series.mean(axis=0)
     return SampleStatistics(
         mean=mean,
         std=series.std(axis=0),
-        equivalent=rainflow_del([series - mean], step, wohler_exponents(names)),
+        equivalent_range=rainflow_del([series - mean], step, wohler_exponents(names)),
         maximum=series.max(axis=0),
         minimum=series.min(axis=0),
     )
@@ -48,12 +48,12 @@ def of_all(by_record: Sequence[SampleStatistics], names: Sequence[str]) -> Sampl
     exponent = wohler_exponents(names)
     mean, std, equivalent, maximum, minimum = (
         np.array([getattr(one, name) for one in by_record])
-        for name in ("mean", "std", "equivalent", "maximum", "minimum")
+        for name in ("mean", "std", "equivalent_range", "maximum", "minimum")
     )
     return SampleStatistics(
         mean=mean.mean(axis=0),
         std=np.sqrt((std**2).mean(axis=0)),
-        equivalent=(equivalent**exponent).mean(axis=0) ** (1 / exponent),
+        equivalent_range=(equivalent**exponent).mean(axis=0) ** (1 / exponent),
         maximum=maximum.mean(axis=0),
         minimum=minimum.mean(axis=0),
     )

@@ -13,7 +13,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.errors import ModelError
 from fowtio.progress import log
-from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
+from fowtio.validation.reference.counting import SampleStatistics, of_all, sample_statistics
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import MEMORY, TransferModel
 from model import fourier
@@ -201,7 +201,7 @@ def replay_simulated(
         for k, wind in enumerate(winds)
     ]
     series = [_compared(one, records) for one in simulated]
-    by_record = tuple(counted(one, records.step, model.names) for one in series)
+    by_record = tuple(sample_statistics(one, records.step, model.names) for one in series)
     means = [[one[name][mean_from:].mean() for name in model.names] for one in simulated]
     statistics = replace(of_all(by_record, model.names), mean=np.mean(means, axis=0))
     spectra = estimate(records.cut_waves, series, records.step, model.segment)

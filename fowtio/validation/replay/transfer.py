@@ -264,10 +264,10 @@ def transfer_model(
 def solve_again(result: LoadCaseResult, **changes: Any) -> LoadCaseResult:
     """Solve a load case at the same operating point with changed `Settings`."""
     settings, cases = replace(result.settings, **changes), (result.case,)
-    assembly = OperatingPoints(
+    operating_points = OperatingPoints(
         model=result.model, settings=settings, cases=cases, points=(result.point,)
     )
-    return solve_cases(assembly)[0]
+    return solve_cases(operating_points)[0]
 
 
 def uniform_spectra(result: LoadCaseResult, names: Sequence[str], hertz: np.ndarray) -> np.ndarray:

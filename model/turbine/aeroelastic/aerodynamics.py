@@ -105,7 +105,7 @@ class BladeElementsInPose:
         position = self.points.position
         relative = self.air.wind.velocity(position)
         if self.state.rotor_speed:
-            relative -= self.state.rotor_speed * self.state.kinematics.by_azimuth(position)
+            relative -= self.state.rotor_speed * self.state.kinematics.azimuth_derivative(position)
         return relative
 
     @cached_property

@@ -100,12 +100,12 @@ class Lag:
         loads = (weights @ as_real(table.reshape(len(table), -1))).view(table.dtype)
         return loads.reshape(len(omega), *table.shape[1:]).astype(complex)
 
-    def by_motion(self, omega: NDArray) -> NDArray:
+    def motion_loads(self, omega: NDArray) -> NDArray:
         """Return the lag loads (frequencies, rows, dofs) per unit motion at omega [rad/s]."""
         position, velocity = np.split(self._at(omega, self._motion_table), 2, axis=-1)
         return position + 1j * omega[:, None, None] * velocity
 
-    def by_wind(
+    def wind_loads(
         self, omega: NDArray, sums: NDArray, rows: Sequence[int] | slice = slice(None)
     ) -> NDArray:
         """Return the lag loads (frequencies, rows, winds) of weighted sums (..., sums, winds)."""

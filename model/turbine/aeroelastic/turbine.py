@@ -387,7 +387,7 @@ class AeroelasticTurbine(LinearTurbine):
         return self.wind_loads[: len(self.dofs)]
 
     @property
-    def by_pitch(self) -> NDArray:
+    def pitch_derivative(self) -> NDArray:
         """Loads (dofs + channels,) per radian of a blade pitch that is no DOF, without lags."""
         stiffness = self._structural.stiffness + self.aerodynamic.rotor.stiffness
         return -self.row_selection @ stiffness[:, PITCH]
@@ -413,7 +413,7 @@ class AeroelasticTurbine(LinearTurbine):
             source += ", blades and tower in the air"
         controls = None
         if self.operating and self.signals is None:
-            controls = PitchInput(self.state.coordinates[PITCH], self.by_pitch[:dof_count])
+            controls = PitchInput(self.state.coordinates[PITCH], self.pitch_derivative[:dof_count])
         return TurbineMatrices(
             dofs=self.dofs,
             mass=loads.mass[:dof_count],
@@ -525,12 +525,12 @@ class AeroelasticTurbine(LinearTurbine):
     def _lagged(self, omega: NDArray) -> NDArray:
         """Return the lag loads (frequencies, rows, dofs) per unit motion, in open loop."""
         assert self._lag is not None
-        return self._lag.by_motion(omega)
+        return self._lag.motion_loads(omega)
 
     def _hub_lag(self, omega: NDArray) -> NDArray:
         """Return the lag of thrust and torque (frequencies, 2) per m/s of uniform wind."""
         assert self._lag is not None
-        return self._lag.by_wind(omega, self._lag.patterns[:, :1], self._hub_rows)[..., 0]
+        return self._lag.wind_loads(omega, self._lag.patterns[:, :1], self._hub_rows)[..., 0]
 
     def equivalent_wind(self, omega: NDArray) -> tuple[NDArray, NDArray]:
         """Return the uniform wind that causes a unit torque, and the loads of its thrust.
@@ -639,7 +639,7 @@ class AeroelasticTurbine(LinearTurbine):
             The rotor-effective wind speed, which the closed-loop simulation has.
         """
         if self._lag is not None and sums is not None:
-            blades = blades + self._lag.by_wind(omega, sums)
+            blades = blades + self._lag.wind_loads(omega, sums)
             if self.signals is not None:
                 simulated_lag = self._unit_hub_loads @ self._hub_lag(omega)[..., None]
                 blades -= simulated_lag * effective[..., None, :]

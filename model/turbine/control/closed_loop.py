@@ -367,7 +367,7 @@ class RotorStatistics:
     probability: NDArray
     length: float
 
-    def equivalent(self, damage: NDArray, exponent: float) -> NDArray:
+    def equivalent_range(self, damage: NDArray, exponent: float) -> NDArray:
         """Return the DELs (signals,) at 1 Hz, from the `Sample.damage` (signals, records)."""
         between = [
             transition_damage(low, high, self.probability, exponent)

@@ -40,7 +40,7 @@ class FreeRotor:
     ----------
     turbine : TurbineMatrices
         With surge, `GENERATOR` and the blade pitch among its `controls`.
-    by_torque : (dofs,) array
+    torque_derivative : (dofs,) array
         Generalised force per N m of generator torque.
     generator_torque, thrust : float
         At the operating point [N m], [N].
@@ -48,7 +48,7 @@ class FreeRotor:
 
     turbine: TurbineMatrices
     structure: TurbineStructure
-    by_torque: NDArray
+    torque_derivative: NDArray
     generator_torque: float
     thrust: float
 
@@ -64,7 +64,9 @@ class FreeRotor:
     @cached_property
     def _shaft_row(self) -> NDArray:
         """The weights that turn forces on the `_rigid` turbine into N m of generator torque."""
-        driven = condense(replace(self.turbine, wind_force=self.by_torque), self._rigid.dofs)
+        driven = condense(
+            replace(self.turbine, wind_force=self.torque_derivative), self._rigid.dofs
+        )
         row = np.array([float(dof == GENERATOR) for dof in self._rigid.dofs])
         return -row / (row @ driven.wind_force)
 
@@ -192,7 +194,7 @@ class FreeRotor:
         )
         others = tuple(dof for dof in turbine.dofs if dof != GENERATOR)
         assert turbine.controls is not None
-        controls = np.stack([turbine.controls.force, self.by_torque]) @ left.T
+        controls = np.stack([turbine.controls.force, self.torque_derivative]) @ left.T
         return free.with_dofs(others), np.delete(controls, k, axis=1)
 
 

@@ -20,7 +20,7 @@ from model.dynamics.force import ConstantMatrices, Force, NonlinearForce
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.environment.wind_grid import WindGrid
-from model.hull.loads import turning_stiffness
+from model.hull.loads import geometric_stiffness
 from model.reuse import cached_property
 from model.turbine.structure.interface import LinearTurbine
 from model.turbine.structure.loads import LinearLoads
@@ -60,8 +60,10 @@ class TowerBase:
         # Translation and force have the index 0, rotation and moment the index 1.
         base_motion = np.hstack([np.eye(6), self.motion]).reshape(2, 3, -1)
         load = reindex(part.force, part.dofs, PLATFORM_DOFS).reshape(2, 3)
-        geometric = turning_stiffness(base_motion, load)
-        geometric[3:6] = turning_stiffness(base_motion[:1], load[:1])[3:6]  # a moment has no lever
+        geometric = geometric_stiffness(base_motion, load)
+        geometric[3:6] = geometric_stiffness(base_motion[:1], load[:1])[
+            3:6
+        ]  # a moment has no lever
         geometric = reindex(geometric, (*PLATFORM_DOFS, *self.modes), dofs, 0, 1)
 
         point = reindex(part.point, part.dofs, dofs)
@@ -161,9 +163,9 @@ class TurbineOnHull:
         return self.columns.T @ self.on_rigid_base.wind_forces
 
     @property
-    def by_pitch(self) -> NDArray:
+    def pitch_derivative(self) -> NDArray:
         """The loads (dofs + channels,) per radian of blade pitch."""
-        return self.rows @ self.on_rigid_base.by_pitch
+        return self.rows @ self.on_rigid_base.pitch_derivative
 
     @property
     def periodic(self) -> tuple[NDArray, NDArray]:

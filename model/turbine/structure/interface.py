@@ -152,7 +152,7 @@ class LinearTurbine(ABC):
         return np.ones((1, len(omega)))
 
     @property
-    def by_pitch(self) -> NDArray:
+    def pitch_derivative(self) -> NDArray:
         """Loads (dofs + channels,) per radian of blade pitch; the matrices need `controls`."""
         assert self.matrices.controls is not None
         force = self.matrices.controls.force

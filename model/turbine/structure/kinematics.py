@@ -248,7 +248,7 @@ class Kinematics:
         # The weights are an impulse at that angle, whose harmonic k is exp(-i k angle).
         return np.fft.irfft(np.exp(-1j * angle[..., None] * np.arange(count // 2 + 1)), count)
 
-    def by_azimuth(self, values: NDArray) -> NDArray:
+    def azimuth_derivative(self, values: NDArray) -> NDArray:
         """Return the derivative of values (poses, azimuths, ...) by the azimuth."""
         return (self.derivative @ values.reshape(*values.shape[:2], -1)).reshape(values.shape)
 

@@ -160,8 +160,8 @@ def blade_weight(state: MeanState, pose: Pose) -> NDArray:
     points = pose.blade
     acceleration = np.zeros_like(points.position)
     if state.rotor_speed:
-        acceleration += state.rotor_speed**2 * kinematics.by_azimuth(
-            kinematics.by_azimuth(points.position)
+        acceleration += state.rotor_speed**2 * kinematics.azimuth_derivative(
+            kinematics.azimuth_derivative(points.position)
         )
     acceleration[..., 2] += kinematics.structure.gravity
     return points.loads(-rotor.node_mass[:, None] * acceleration)
@@ -203,7 +203,9 @@ def _gyroscopic(state: MeanState) -> NDArray:
     blade = pose.blade
 
     # A blade mass with the motion J x has the Coriolis acceleration 2 Ω (∂J/∂ψ) x'.
-    coriolis = 2 * rotor.node_mass[:, None] * kinematics.by_azimuth(blade.motion(state.velocities))
+    coriolis = (
+        2 * rotor.node_mass[:, None] * kinematics.azimuth_derivative(blade.motion(state.velocities))
+    )
 
     # A rotation rate ω of the nacelle changes the angular momentum H of the shafts by ω × H.
     inertia = rotor.hub_inertia + drivetrain.gear_ratio * drivetrain.generator_inertia

@@ -38,7 +38,7 @@ def predict(main: Path) -> Prediction:
     try:
         results = run_study(main)
         messages = [alert.message for alert in results.alerts if alert.severity != INFO]
-        for item in results.loads:
+        for item in results.case_results:
             found = item.statistics
             table = pd.DataFrame([found.mean, found.std], columns=list(found.names))
             if item.case.parked:  # the pitch is then an input

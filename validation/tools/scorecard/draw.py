@@ -14,7 +14,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.study.forms.writing import form_text
+from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE
 
 SEED = 28
@@ -78,7 +78,7 @@ def draw_load_cases(seed: int = SEED) -> dict[str, list[dict[str, Any]]]:
 def study_text(floater: str, deck: Path, seed: int = SEED) -> str:
     """Return the study file of a floater: its deck and load cases, with default settings."""
     values = {"deck": deck, "cases": draw_load_cases(seed)[floater]}
-    return form_text(STUDY_FILE, f"Scorecard: {floater}, load cases of seed {seed}", values)
+    return text_by_schema(STUDY_FILE, f"Scorecard: {floater}, load cases of seed {seed}", values)
 
 
 def _load_case(drawn: dict[str, Any], severe_hs: float) -> dict[str, Any]:

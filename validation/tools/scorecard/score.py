@@ -73,7 +73,7 @@ def score_study(name: str, study: Study) -> list[CaseScore]:
     references = [read_reference(simulated, case) for case in study.cases]
     try:
         results = run_study(study)
-        solved = {item.case.name: item for item in results.loads}
+        solved = {item.case.name: item for item in results.case_results}
         alerts = [(a.states, a.message, a.code) for a in results.alerts if a.severity != INFO]
     except (ModelError, CheckError) as error:
         solved, alerts = {}, [((), str(error), "error")]
@@ -187,5 +187,5 @@ def predicted(loads: LoadCaseResult | None) -> pd.DataFrame:
     if loads is None:
         return pd.DataFrame(columns=list(STATISTICS), dtype=float)
     s = loads.statistics
-    values = (s.mean, s.std, s.equivalent, s.maximum, s.minimum)
+    values = (s.mean, s.std, s.equivalent_range, s.maximum, s.minimum)
     return pd.DataFrame(dict(zip(STATISTICS, values, strict=True)), list(s.names))

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 import numpy as np
 import pandas as pd
 
-from fowtio.alerts import counted
+from fowtio.alerts import with_count
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns
 from validation.tools.scorecard.references import CHANNELS
@@ -38,7 +38,7 @@ def headline(scores: pd.DataFrame) -> str:
     """Return the totals of the table of `all_scores` as sentences."""
     held, missing = ((scores["verdict"] == v).sum() for v in (HOLDS, MISSING))
     strict = (exceedance(scores, interval=False) <= 0).all(axis=1).sum()
-    cases = counted(len(scores.index.unique("case")), "load case")
+    cases = with_count(len(scores.index.unique("case")), "load case")
     return (
         f"In {cases}, {held} of {len(scores)} channels "
         f"({100 * held / len(scores):.0f} %) hold against OpenFAST, {len(scores) - held - missing} "
@@ -54,8 +54,8 @@ def simulation_headline(scores: pd.DataFrame) -> str:
     operating = ~scores.index.get_level_values("case").str.endswith("storm")
     std, equivalent = scores.loc[operating, ["std_error", "del_error"]].abs().median()
     return (
-        f"In {counted(len(scores.index.unique('case')), 'load case')}, {held.sum()} of {len(held)}"
-        f" channels ({100 * held.mean():.1f} %) hold. In operation,"
+        f"In {with_count(len(scores.index.unique('case')), 'load case')},"
+        f" {held.sum()} of {len(held)} channels ({100 * held.mean():.1f} %) hold. In operation,"
         f" {100 * held[operating].mean():.1f} % hold, and the median error is"
         f" {std:.1f} % for σ and {equivalent:.1f} % for the DEL. {peak_score(scores)}"
     )

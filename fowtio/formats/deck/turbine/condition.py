@@ -1,7 +1,7 @@
 """The state in which ElastoDyn's and ServoDyn's switches leave the turbine.
 
 The analysis is stationary. An event in the first half of the run has happened, and a later one has
-not; the account of inputs reports both.
+not; the input coverage reports both.
 """
 
 from __future__ import annotations

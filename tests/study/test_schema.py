@@ -9,12 +9,12 @@ from hypothesis import strategies as st
 
 import fowtio
 from fowtio.errors import CaseError, FormatError
-from fowtio.study.forms.form import Form, FormTable, Value, check_mapping, read_form
-from fowtio.study.forms.kinds import FILE, FILES, FLAG, TEXT, WORDS, choice, number, numbers
-from fowtio.study.forms.writing import form_text
+from fowtio.study.schemas.kinds import FILE, FILES, FLAG, TEXT, WORDS, choice, number, numbers
+from fowtio.study.schemas.schema import Schema, TableSchema, Value, check_mapping, read_by_schema
+from fowtio.study.schemas.writing import text_by_schema
 from validation.tools.pages import reference_page
 
-FORM = Form(
+SCHEMA = Schema(
     what="boat file",
     title="BOAT FILE",
     suffix=".boat",
@@ -31,7 +31,7 @@ FORM = Form(
             Value("Stations", "stations", numbers("m"), "frames", ()),
         ),
         "CREW": (
-            FormTable(
+            TableSchema(
                 "NCrew",
                 "crew",
                 "CREW",
@@ -41,7 +41,9 @@ FORM = Form(
                     Value("Duties", "duties", WORDS, "duties", None),
                 ),
             ),
-            FormTable("NSails", "sails", "SAILS", (Value("Area", "area", number("m2")),), number()),
+            TableSchema(
+                "NSails", "sails", "SAILS", (Value("Area", "area", number("m2")),), number()
+            ),
         ),
     },
 )
@@ -77,7 +79,7 @@ def read(tmp_path):
     def read(text):
         path = tmp_path / "x.boat"
         path.write_text(text)
-        return read_form(FORM, path)
+        return read_by_schema(SCHEMA, path)
 
     return read
 
@@ -204,13 +206,13 @@ def test_files_of_another_kind_are_refused(read, tmp_path):
     with pytest.raises(FormatError, match=r"line 1: expected '--- BOAT FILE ---'.*Ask a sailor"):
         read("--- CAR FILE\n")
     with pytest.raises(FormatError, match=r"nothing\.boat: .*does not exist"):
-        read_form(FORM, tmp_path / "nothing.boat")
+        read_by_schema(SCHEMA, tmp_path / "nothing.boat")
 
 
-def test_toml_is_checked_by_the_same_form(tmp_path):
+def test_toml_is_checked_by_the_same_schema(tmp_path):
     text = 'length = 12\nheel = true\nstations = [0, 1.5]\nrigg = "sloop"\nmasts = "none"\n'
     data = {"length": 12, "heel": True, "stations": [0, 1.5], "rigg": "sloop", "nmasts": "none"}
-    boat = check_mapping(FORM, tmp_path / "x.toml", data, text)
+    boat = check_mapping(SCHEMA, tmp_path / "x.toml", data, text)
     assert boat["length"] == 12.0
     assert boat["stations"] == (0.0, 1.5)
     assert [(p.line, p.text.split(",")[0]) for p in boat.problems] == [
@@ -239,8 +241,8 @@ def test_what_is_written_reads_back(tmp_path_factory, length, heel, crew, statio
         "sails": [],
     }
     path = tmp_path_factory.getbasetemp() / "written.boat"
-    path.write_text(form_text(FORM, "written by a test", values))
-    boat = read_form(FORM, path)
+    path.write_text(text_by_schema(SCHEMA, "written by a test", values))
+    boat = read_by_schema(SCHEMA, path)
     boat.raise_problems()
     assert boat["length"] == pytest.approx(length, rel=1e-14)
     assert boat["heel"] == pytest.approx(heel or 0.0, rel=1e-14, abs=1e-300)
@@ -250,7 +252,7 @@ def test_what_is_written_reads_back(tmp_path_factory, length, heel, crew, statio
 
 
 def test_reference_page_names_everything():
-    page = reference_page(FORM)
+    page = reference_page(SCHEMA)
     assert "| Length | number above 0 (m) | required | length over all |" in page
     assert "| Share | number from 0 to 100 (%) | required | share |" in page
     assert "`CREW`" in page

@@ -10,19 +10,19 @@ import openfast_samples as samples
 import pytest
 
 import fowtio
-from fowtio.formats.deck.account.entries import (
+from fowtio.formats.deck.coverage.entries import (
     FUNCTIONS,
     SPECIAL_NAMES,
     UNKNOWN,
     UNREAD,
-    account,
     compiled,
+    input_coverage,
 )
-from fowtio.formats.deck.account.rules import MODULES, PARTS, STATES, USED, input_table, key
+from fowtio.formats.deck.coverage.rules import MODULES, PARTS, STATES, USED, input_table, key
 from fowtio.formats.openfast.input import TOKEN
 from fowtio.formats.text import is_number, number
 from fowtio.resources import case_folder
-from fowtio.results.checks.inputs import applied_account, input_alerts
+from fowtio.results.checks.inputs import applied_coverage, input_alerts
 from model.mooring.system import mooring_state
 from model.turbine.structure.blade import BLADE_DOFS
 from model.values import fingerprint
@@ -46,7 +46,7 @@ def deck(tmp_path):
 
 
 def reported(study, severity="warning", **changes) -> str:
-    """Return the alerts of the account, for the load cases of a study with changes."""
+    """Return the alerts of the input coverage, for the load cases of a study with changes."""
     model = fowtio.build(study)
     alerts = input_alerts(model, [replace(case, **changes) for case in model.cases])
     return "\n".join(f"{a.code} {a.message}" for a in alerts if a.severity == severity)
@@ -100,7 +100,7 @@ def in_study(fst: Path, **changes):
 def test_blade_elements_use_what_a_rotor_table_lacks(deck, file, name, value, severity):
     samples.set_value(deck / file, name, value)
     model = fowtio.build(deck / "operating.fst")
-    states = [e.state for e in applied_account(model, model.cases) if e.name == name]
+    states = [e.state for e in applied_coverage(model, model.cases) if e.name == name]
     assert states == [USED]
     alerts = input_alerts(replace(model, aerodynamics=None), model.cases)
     assert [a.severity for a in alerts if f"{name} = {value} " in a.message] == [severity]
@@ -245,11 +245,11 @@ def test_every_input_of_the_public_decks_has_one_of_three_states(subtests):
     for path in decks:
         with subtests.test(path.name):
             if "MHK" in path.name:  # refused, so that nothing is read
-                entries = account("main", path)
+                entries = input_coverage("main", path)
             else:
                 model = fowtio.build(path)
                 windy = replace(model.cases[0], wind_speed=12.0 * model.closed_loop, parked=None)
-                applied = applied_account(model, [*model.cases, windy])
+                applied = applied_coverage(model, [*model.cases, windy])
                 assert not [str(entry) for entry in applied if entry.state == UNREAD]
                 entries = model.source.inputs
             assert {"main", "elastodyn_tower", "seastate"} <= {entry.module for entry in entries}
@@ -270,7 +270,7 @@ def test_every_used_number_changes_the_model(deck):
     """A reader may take a value and then drop it. Table columns are not changed here."""
     fst, dropped = deck / "operating.fst", set()
     model, before = fowtio.build(fst), model_fingerprint(fst)
-    for entry in applied_account(model, model.cases):
+    for entry in applied_coverage(model, model.cases):
         text = entry.path.read_text()
         lines = text.split("\n")
         line = lines[entry.line - 1]

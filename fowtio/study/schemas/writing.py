@@ -1,4 +1,4 @@
-"""Text of fowtio's input files, from the forms."""
+"""Text of fowtio's input files, from the schemas."""
 
 from __future__ import annotations
 
@@ -9,19 +9,19 @@ from typing import Any
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import TOKEN, is_rule, unquote
 from fowtio.formats.text import is_number, read_lines
-from fowtio.study.forms.form import (
+from fowtio.study.schemas.kinds import FILE_SEPARATOR
+from fowtio.study.schemas.schema import (
     Contents,
-    Form,
-    FormTable,
+    Schema,
+    TableSchema,
     Value,
     scan,
     split_table,
     without_comment,
 )
-from fowtio.study.forms.kinds import FILE_SEPARATOR
 
 
-def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
+def text_by_schema(schema: Schema, title: str, values: Mapping[str, Any]) -> str:
     """Text of an input file.
 
     Parameters
@@ -37,18 +37,18 @@ def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
         Reading it gives the values to 15 digits.
     """
     return "\n".join(
-        [_rule(form.title), title, *_sections(form, values), f"END of {form.what}", ""]
+        [_rule(schema.title), title, *_sections(schema, values), f"END of {schema.what}", ""]
     )
 
 
-def _sections(form: Form, values: Mapping[str, Any]) -> list[str]:
+def _sections(schema: Schema, values: Mapping[str, Any]) -> list[str]:
     lines = []
-    for section, items in form.sections.items():
+    for section, items in schema.sections.items():
         chosen = [item for item in items if item.key in values]
         if chosen and isinstance(chosen[0], Value):
             lines.append(_rule(section))
         for item in chosen:
-            if isinstance(item, FormTable):
+            if isinstance(item, TableSchema):
                 lines += [_rule(item.title), *_table(item, values[item.key])]
             else:
                 text = _written(item, values[item.key], "DEFAULT", quote=True)
@@ -60,13 +60,13 @@ def _sections(form: Form, values: Mapping[str, Any]) -> list[str]:
 class EditedFile:
     """A valid input file, as a copy for another folder that keeps its layout and comments."""
 
-    def __init__(self, form: Form, path: Path, folder: Path) -> None:
+    def __init__(self, schema: Schema, path: Path, folder: Path) -> None:
         """Read a file, and rewrite the paths in it so that they hold for a copy in `folder`."""
         contents = Contents(path, "")
         self._lines = list(read_lines(path))
-        self._given = scan(form, self._lines, contents)
+        self._given = scan(schema, self._lines, contents)
         origin = relative_path(path.parent, folder)
-        self._form = form
+        self._schema = schema
         self._removed: set[int] = set()
 
         def rebase_paths(value: Value, line: int, index: int, text: str) -> None:
@@ -76,7 +76,7 @@ class EditedFile:
                 self._set(line, index, f'"{FILE_SEPARATOR.join(paths)}"')
 
         for name, (line, written) in self._given.items():
-            item = form.items()[name]
+            item = schema.items()[name]
             if isinstance(item, Value):
                 rebase_paths(item, line, 0, written)
                 continue
@@ -98,19 +98,21 @@ class EditedFile:
             end = list(TOKEN.finditer(without_comment(old)))[: len(header)][-1].end()
             self._lines[line - 1] = f"{old[:end]}  {text}{old[end:]}"
 
-    def remove(self, item: FormTable | Value) -> None:
+    def remove(self, item: TableSchema | Value) -> None:
         """Leave a table or a value out of the text, if the file has it."""
-        if isinstance(item, FormTable):
+        if isinstance(item, TableSchema):
             self._removed.update(self._span(item))
         elif item.name.lower() in self._given:
             self._removed.add(self._given[item.name.lower()][0])
 
     def with_values(self, values: Mapping[str, Any]) -> str:
-        """Return the text with further values and tables below the title; see `form_text`."""
+        """Return the text with further values and tables below the title; see `text_by_schema`."""
         kept = [text for k, text in enumerate(self._lines, 1) if k not in self._removed]
-        return "\n".join([*kept[:2], *_sections(self._form, values), "-" * 80, *kept[2:], ""])
+        return "\n".join([*kept[:2], *_sections(self._schema, values), "-" * 80, *kept[2:], ""])
 
-    def with_table(self, table: FormTable, rows: Sequence[Mapping], comments: Sequence[str]) -> str:
+    def with_table(
+        self, table: TableSchema, rows: Sequence[Mapping], comments: Sequence[str]
+    ) -> str:
         """Return the text with a table replaced, or added below the title."""
         new = [_rule(table.title), *(f"! {text}" for text in comments), *_table(table, rows)]
         start = end = 2
@@ -124,7 +126,7 @@ class EditedFile:
         after = [text for line, text in remaining if line > end]
         return "\n".join([*before, *new, *after, ""])
 
-    def _span(self, table: FormTable) -> range:
+    def _span(self, table: TableSchema) -> range:
         """Line numbers of a table with its title and comments; empty if the file lacks it."""
         if table.name.lower() not in self._given:
             return range(0)
@@ -158,7 +160,7 @@ def _written(item: Value, value: Any, blank: str, *, quote: bool) -> str:
     return text if not {" ", ",", "!"} & set(text) and (bare or not quote) else f'"{text}"'
 
 
-def _table(table: FormTable, rows: Sequence[Mapping[str, Any]]) -> list[str]:
+def _table(table: TableSchema, rows: Sequence[Mapping[str, Any]]) -> list[str]:
     """Lines of a table: names and units of the columns, aligned rows."""
     columns = [c for c in table.columns if any(c.key in row for row in rows) or not rows]
     cells = [[c.name for c in columns], [f"({c.kind.unit or '-'})" for c in columns]]

@@ -7,9 +7,9 @@ from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
-from fowtio.formats.deck.account.rules import key
 from fowtio.formats.deck.aerodyn14 import element_table
 from fowtio.formats.deck.aerofoils import header_lines
+from fowtio.formats.deck.coverage.rules import key
 from fowtio.formats.mooring.common import MooringFile
 from fowtio.formats.mooring.map import read_map
 from fowtio.formats.mooring.moordyn import read_moordyn

@@ -14,8 +14,9 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from fowtio.errors import FormatError
-from fowtio.formats.deck.account.items import Item, file_items
-from fowtio.formats.deck.account.rules import (
+from fowtio.formats.deck.aerodyn14 import is_aerodyn14
+from fowtio.formats.deck.coverage.items import Item, file_items
+from fowtio.formats.deck.coverage.rules import (
     NO_EFFECT,
     NOT_MODELLED,
     SIMPLIFIED,
@@ -24,7 +25,6 @@ from fowtio.formats.deck.account.rules import (
     input_table,
     key,
 )
-from fowtio.formats.deck.aerodyn14 import is_aerodyn14
 from fowtio.formats.deck.turbine.elastodyn import blade_mass
 from fowtio.formats.format import Format
 from fowtio.formats.mooring.feamooring import FEAMOORING
@@ -64,7 +64,7 @@ class Entry(NamedTuple):
     effect : str
         The reason or the likely effect.
     part, minor, alert, of, code
-        See `fowtio.formats.deck.account.rules`.
+        See `fowtio.formats.deck.coverage.rules`.
     """
 
     name: str
@@ -89,7 +89,7 @@ class Entry(NamedTuple):
         return f"{self.setting} ({self.path.name}, line {self.line}): {self.effect}"
 
 
-def account(
+def input_coverage(
     module: str,
     path: Path,
     record: Recording | None = None,
@@ -132,12 +132,12 @@ def _parameter(entry: Entry, switches: Sequence[Entry]) -> Entry:
     return entry._replace(state=NO_EFFECT, effect=_INACTIVE)
 
 
-def file_account(
+def file_coverage(
     path: Path, file_format: Format, record: Recording | None = None
 ) -> tuple[Entry, ...]:
     """Return the entries of a mooring or ROSCO file on its own; none for other formats."""
     module = SINGLE_FILES.get(file_format.name)
-    return account(module, path, record) if module else ()
+    return input_coverage(module, path, record) if module else ()
 
 
 def omissions(entries: Sequence[Entry]) -> tuple[Entry, ...]:

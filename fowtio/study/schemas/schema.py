@@ -1,7 +1,7 @@
-"""Forms of fowtio's input files: one description gives reader, checks, writer and reference page.
+"""Schemas of fowtio's input files: each gives reader, checks, writer and reference page.
 
-The text form is that of OpenFAST's input files: lines `value  Name  - description`, and tables
-that are recognised by their column names. Hull files are TOML; the same forms check them.
+The text format is that of OpenFAST's input files: lines `value  Name  - description`, and tables
+that are recognised by their column names. Hull files are TOML; the same schemas check them.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from fowtio.formats.openfast.input import is_comment, is_rule, named_value, toke
 from fowtio.formats.text import is_number, read_lines
 from fowtio.progress import log
 from fowtio.resources import case_folder
-from fowtio.study.forms.kinds import Kind, nearest, number
+from fowtio.study.schemas.kinds import Kind, nearest, number
 
 T = TypeVar("T")
 _Line = tuple[int, list[str]]  # its number and its cells
@@ -87,7 +87,7 @@ def defaults_of(declared: Callable, *values: Value) -> tuple[Value, ...]:
 
 
 @dataclass(frozen=True)
-class FormTable:
+class TableSchema:
     """Table of a file. It begins with the names of its columns and ends at the next rule.
 
     Attributes
@@ -112,13 +112,13 @@ class FormTable:
     minimum: int = 0
 
 
-def label(item: Value | FormTable) -> str:
+def label(item: Value | TableSchema) -> str:
     """What a value or table is called in messages."""
     return item.name if isinstance(item, Value) else f"table {item.title}"
 
 
 @dataclass(frozen=True, kw_only=True)
-class Form:
+class Schema:
     """Description of a kind of input file.
 
     Attributes
@@ -134,12 +134,12 @@ class Form:
     """
 
     what: str
-    sections: Mapping[str, Sequence[Value | FormTable]]
+    sections: Mapping[str, Sequence[Value | TableSchema]]
     title: str = ""
     suffix: str = ""
     hint: str = ""
 
-    def items(self) -> dict[str, Value | FormTable]:
+    def items(self) -> dict[str, Value | TableSchema]:
         """Values and tables by their names in lower case."""
         return {item.name.lower(): item for part in self.sections.values() for item in part}
 
@@ -252,7 +252,7 @@ def shipped(name: str | Path, suffix: str, what: str) -> Path:
     )
 
 
-def read_form(form: Form, name: str | Path) -> Contents:
+def read_by_schema(schema: Schema, name: str | Path) -> Contents:
     """Contents of an input file.
 
     Parameters
@@ -270,23 +270,23 @@ def read_form(form: Form, name: str | Path) -> Contents:
     FormatError
         The file does not exist or is of another kind.
     """
-    path = shipped(name, form.suffix, form.what)
+    path = shipped(name, schema.suffix, schema.what)
     lines = read_lines(path)
-    if form.title not in lines[0].upper():
+    if schema.title not in lines[0].upper():
         raise FormatError(
-            path, 1, expected=f"'--- {form.title} ---'", found=lines[0], hint=form.hint
+            path, 1, expected=f"'--- {schema.title} ---'", found=lines[0], hint=schema.hint
         )
     contents = Contents(path, lines[1].strip() if len(lines) > 1 else path.stem)
-    _take(form, contents, scan(form, lines, contents))
+    _take(schema, contents, scan(schema, lines, contents))
     return contents
 
 
-def read_table(form: Form, path: Path, rows: Sequence[_Line]) -> Contents:
+def read_table(schema: Schema, path: Path, rows: Sequence[_Line]) -> Contents:
     """Contents of a table in a file of its own.
 
     Parameters
     ----------
-    form : Form
+    schema : Schema
         With one table; other values take their defaults.
     rows : sequence of (int, list of str)
         Line and cells of the headings and of every row; units may follow the headings in brackets.
@@ -297,7 +297,7 @@ def read_table(form: Form, path: Path, rows: Sequence[_Line]) -> Contents:
         With the problems that were found.
     """
     contents = Contents(path, path.stem)
-    table = next(item for item in form.items().values() if isinstance(item, FormTable))
+    table = next(item for item in schema.items().values() if isinstance(item, TableSchema))
     known = {c.name.lower(): c for c in table.columns}
     line, headings = rows[0]
     names = []
@@ -313,7 +313,7 @@ def read_table(form: Form, path: Path, rows: Sequence[_Line]) -> Contents:
             contents.problem(table.key, text, line)
         names.append(name if column else "")  # the other columns are checked all the same
     table_rows = [(line, names), *rows[1:]]
-    _take(form, contents, {table.name.lower(): (line, (None, table_rows))})
+    _take(schema, contents, {table.name.lower(): (line, (None, table_rows))})
     contents.raise_problems()
     return contents
 
@@ -332,7 +332,7 @@ def line_of(pattern: str, text: str) -> int | None:
     return text.count("\n", 0, match.end()) + 1 if match else None
 
 
-def check_mapping(form: Form, path: Path, data: Mapping[str, Any], text: str = "") -> Contents:
+def check_mapping(schema: Schema, path: Path, data: Mapping[str, Any], text: str = "") -> Contents:
     """Contents of a table of a TOML file.
 
     Parameters
@@ -348,24 +348,24 @@ def check_mapping(form: Form, path: Path, data: Mapping[str, Any], text: str = "
     contents, given = Contents(path, path.stem, blank=()), {}
     for name, written in data.items():
         line = line_of(rf"{re.escape(name)}\s*=", text)
-        if name in form.items():
+        if name in schema.items():
             given[name] = (line, written)
         else:
-            _unknown(form, contents, name, line)
-    _take(form, contents, given)
+            _unknown(schema, contents, name, line)
+    _take(schema, contents, given)
     return contents
 
 
-def _unknown(form: Form, contents: Contents, name: str, line: int | None) -> None:
-    names = [item.name for item in form.items().values()]
+def _unknown(schema: Schema, contents: Contents, name: str, line: int | None) -> None:
+    names = [item.name for item in schema.items().values()]
     hint = nearest(name, names) or f"known names are {', '.join(names)}"
     contents.problem(name, f"unknown name {name}; {hint}", line)
 
 
-def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tuple[int, Any]]:
+def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, tuple[int, Any]]:
     """Line and text of every named value, line and lines of every table, by lower-case name."""
     given: dict[str, tuple[int, Any]] = {}
-    items = form.items()
+    items = schema.items()
     line = 3  # counted from 1, below the header and the title
     ended = False
     while line <= len(lines):
@@ -378,10 +378,10 @@ def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tupl
 
         # A table begins with a line that gives its number of rows, or directly with its headings.
         rows = []
-        if isinstance(item, FormTable):
+        if isinstance(item, TableSchema):
             rows = list(_table_lines(lines, line, items))
             written = (written or None, rows)
-        elif table := _headed_table(form, tokens(without_comment(text))):
+        elif table := _headed_table(schema, tokens(without_comment(text))):
             item = table
             rows = list(_table_lines(lines, line - 1, items))
             written = (None, rows)
@@ -394,7 +394,7 @@ def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tupl
         elif named and named[1].lower() in _RETIRED:
             log.warning(f"{contents.path}, line {line}: {named[1]} is no longer used; delete it.")
         elif named and not ended:
-            _unknown(form, contents, named[1], line)
+            _unknown(schema, contents, named[1], line)
         elif cells and not ended:  # perhaps "Name = value" in place of "value Name"
             name = cells[0].split("=")[0]
             if isinstance(items.get(name.lower()), Value):
@@ -403,14 +403,14 @@ def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tupl
     return given
 
 
-def _headed_table(form: Form, cells: Sequence[str]) -> FormTable | None:
+def _headed_table(schema: Schema, cells: Sequence[str]) -> TableSchema | None:
     """The table of which most words of a line are column names; the others may be misspelt."""
     names = {_column_name(cell) for cell in cells}
 
-    def matches(table: FormTable) -> int:
+    def matches(table: TableSchema) -> int:
         return len(names & {column.name.lower() for column in table.columns})
 
-    tables = [item for item in form.items().values() if isinstance(item, FormTable)]
+    tables = [item for item in schema.items().values() if isinstance(item, TableSchema)]
     table = max(tables, key=matches, default=None)
     # Columns that the user names do not count against a table that takes them.
     size = min(len(names), len(table.columns)) if table and table.further else len(names)
@@ -437,19 +437,19 @@ def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_
         if named and (item := names.get(named[1].lower())):
             described = cells[len(named[0]) + 1 :][:1] in _DASHES
             in_table = len(cells) >= width > 0 or (not width and cells[0].isidentifier())
-            if described or isinstance(item, FormTable) or not in_table:
+            if described or isinstance(item, TableSchema) or not in_table:
                 return
         width = width or len(cells)
         yield i + 1, cells
 
 
-def _take(form: Form, contents: Contents, given: Mapping[str, tuple[int | None, Any]]) -> None:
+def _take(schema: Schema, contents: Contents, given: Mapping[str, tuple[int | None, Any]]) -> None:
     """Add the values of a file, checked and converted, to its contents."""
-    for name, item in form.items().items():
+    for name, item in schema.items().items():
         line, written = given.get(name, (None, None))
         if name in given:
             contents.lines[item.key] = line
-        if isinstance(item, FormTable):
+        if isinstance(item, TableSchema):
             contents.values[item.key] = tuple(_rows(item, contents, line, written))
         else:
             contents.values[item.key] = _value(item, contents, item.key, line, written)
@@ -491,7 +491,7 @@ def split_table(lines: Sequence[_Line]) -> tuple[Sequence[_Line], Sequence[_Line
     return lines[:first], lines[first:]
 
 
-def _rows(table: FormTable, contents: Contents, line: int | None, written: Any) -> Iterator[dict]:
+def _rows(table: TableSchema, contents: Contents, line: int | None, written: Any) -> Iterator[dict]:
     """Rows of a table by key, each with its line; rows with a problem are left out."""
     stated, lines = written or (None, [])
     heading, rows = split_table(lines)
@@ -526,7 +526,7 @@ def _column_name(written: str) -> str:
 
 
 def _columns(
-    table: FormTable, contents: Contents, header: Sequence[str], line: int
+    table: TableSchema, contents: Contents, header: Sequence[str], line: int
 ) -> list[tuple[Value, int]]:
     """Columns of a table with their indices in its rows; none after noting what is wrong."""
     indices = {_column_name(name): k for k, name in enumerate(header)}

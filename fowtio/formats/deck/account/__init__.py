@@ -1,1 +1,0 @@
-"""The account of a deck: each input is used, has no effect, or is not modelled."""
