@@ -258,9 +258,9 @@ def farm_modes(position: FarmPosition, systems: Sequence[System], alone: Sequenc
         whole = position.stiffness_of(of_body(name, system.dofs))
         retained = np.isin(system.dofs, platform)
         others = ~retained
-        follow = np.linalg.lstsq(whole[others][:, others], whole[others][:, retained], rcond=None)[
-            0
-        ]
+        follow, *_ = np.linalg.lstsq(
+            whole[others][:, others], whole[others][:, retained], rcond=None
+        )
         condensed = whole[retained][:, retained] - whole[retained][:, others] @ follow
         corrections.append(condensed - whole[retained][:, retained])
 
@@ -273,7 +273,11 @@ def farm_modes(position: FarmPosition, systems: Sequence[System], alone: Sequenc
     stiffness = position.stiffness_of(dofs) + block_diag(*corrections)
     scale = np.array([SHAPE_LEVER if d.partition(".")[2] in PLATFORM_DOFS[3:] else 1 for d in dofs])
     coupled = constant_modes(dofs, (block_diag(*masses), block_diag(*dampings), stiffness), scale)
-    return replace(coupled, shape=reindex(coupled.shape, dofs, position.dofs, 0))
+    return replace(
+        coupled,
+        shape=reindex(coupled.shape, dofs, position.dofs, 0),
+        participation=reindex(coupled.participation, dofs, position.dofs, 0),
+    )
 
 
 def _accelerations(modes: Modes, chosen: np.ndarray, rows: np.ndarray) -> list[np.ndarray]:

@@ -153,7 +153,7 @@ def _weibull_likelihood(x: NDArray) -> tuple[float, float]:
         weighted_mean = (weight * log_y).sum() / total
         residual = weighted_mean - 1 / k - mean_log
         slope = (weight * log_y**2).sum() / total - weighted_mean**2 + 1 / k**2
-        step = float(np.clip(residual / slope, -k / 2, k))
+        step = float(np.clip(residual / slope, -k, k / 2))  # k stays within a factor of two
         k -= step
         if abs(step) < 1e-10 * k:
             break

@@ -141,7 +141,7 @@ def interpolated_turbine(turbines: Sequence[TurbineMatrices], wind_speed: float)
     weight = (wind_speed - low.wind_speed) / (high.wind_speed - low.wind_speed)
     values = {
         name: (1 - weight) * getattr(low, name) + weight * getattr(high, name)
-        for name in (*_TABULATED, "gradient_force")
+        for name in (*_TABULATED, "gradient_force", "tower_drag")
     }
     values["controls"] = None
     if low.controls and high.controls:
